@@ -161,15 +161,20 @@ public final class OutcomeCheck {
 
     /** Compares an own state, if it has just reached the recorded entry. The application computes its digest outside this monitor. */
     public void replayed(OutcomeDigest own, Supplier<Optional<Bytes>> digest) {
-        if (reached(own)
-                .filter(earlier ->
-                        digest.get().filter(now -> !now.equals(earlier)).isPresent())
-                .isPresent()) {
+        if (reached(own).filter(earlier -> isKnownToDiffer(digest, earlier)).isPresent()) {
             synchronized (this) {
                 difference =
                         Optional.of(new OutcomeDiffersException(openedLsn + 1, own.lsn(), Source.EARLIER_RUN, false));
                 throw difference.get();
             }
+        }
+    }
+
+    private static boolean isKnownToDiffer(Supplier<Optional<Bytes>> digest, Bytes earlier) {
+        try {
+            return !digest.get().orElse(earlier).equals(earlier);
+        } catch (RuntimeException unknown) {
+            return false; // As in a comparison of replicas, a digest that fails halts nothing.
         }
     }
 

@@ -19,6 +19,10 @@ record OpenState(OwnState state, Path directory) {
         } catch (Exception | Error e) {
             log.warn("[{}] the application failed to close its state", shard, e);
         }
+        delete(shard, directory);
+    }
+
+    static void delete(ShardId shard, Path directory) {
         try {
             DurableFiles.deleteTree(directory);
         } catch (IOException e) {

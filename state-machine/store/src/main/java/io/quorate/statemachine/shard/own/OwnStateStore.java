@@ -25,7 +25,6 @@ import io.quorate.wal.files.FileCheckpoint;
 import io.quorate.wal.files.FileList;
 import io.quorate.wal.files.FileRows;
 import io.quorate.wal.files.ImmutableFiles;
-import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
@@ -48,8 +47,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Pairs an application's own state with the store that holds the position, the sessions and the slots. Thread-safe.
@@ -57,7 +54,6 @@ import org.slf4j.LoggerFactory;
  * <p>Invariant: while the write lock is free, both parts are at the same position, or the application's state is marked unusable.
  */
 public final class OwnStateStore implements StateStore, StagingStore, ExternalState {
-    private static final Logger log = LoggerFactory.getLogger(OwnStateStore.class);
     private static final Bytes DIGEST_KEY = Bytes.utf8("digest");
 
     private record Cut(StateSnapshot rows, OwnState.Saver saver) {}
@@ -250,11 +246,7 @@ public final class OwnStateStore implements StateStore, StagingStore, ExternalSt
 
     /** Answers a query as if the shard owned every key, and says at which LSN. */
     public QueryResult query(Bytes query) {
-        return query(query, () -> {});
-    }
-
-    public QueryResult query(Bytes query, Runnable check) {
-        return query(query, check, () -> key -> true, OwnStateLock::call);
+        return query(query, () -> {}, () -> key -> true, OwnStateLock::call);
     }
 
     /** Runs the application's code, and decides what its failure means. */
@@ -276,19 +268,9 @@ public final class OwnStateStore implements StateStore, StagingStore, ExternalSt
                 new QueryResult(lsn, calls.call(() -> Objects.requireNonNull(answer.call(), "the answer is null")));
     }
 
+    @Override
     public Optional<Bytes> digest() {
         return lock.tryAlone(() -> instance.state().digest()).orElseThrow(lock::busy);
-    }
-
-    @Override
-    public Optional<Bytes> digestInChange() {
-        try {
-            return Objects.requireNonNull(instance.state().digest(), "digest returned null");
-        } catch (Exception e) {
-            keepInterrupt(e);
-            log.warn("[{}] the application failed to compute its digest, so the replay is not compared", shard, e);
-            return Optional.empty();
-        }
     }
 
     /** Returns a snapshot to compare. For an own state, its one user row is the digest, and reading that fails if it is unknown. */
@@ -441,11 +423,7 @@ public final class OwnStateStore implements StateStore, StagingStore, ExternalSt
     }
 
     private void delete(Path tree) {
-        try {
-            DurableFiles.deleteTree(tree);
-        } catch (IOException e) {
-            log.warn("[{}] cannot delete {}", shard, tree, e);
-        }
+        OpenState.delete(shard, tree);
     }
 
     @Override
