@@ -1,6 +1,7 @@
 package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
@@ -13,7 +14,14 @@ import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.client.ClientConfig;
+import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.raft.GrpcWiring;
+import io.quorate.tables.wire.Messages;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.RejectReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -181,6 +189,28 @@ class SecuredClusterTest {
                 .as("it was not retried")
                 .hasSize(1);
         assertThat(AUDITED).anyMatch(line -> line.contains("refused: appending to shard gossip"));
+    }
+
+    @Test
+    void onlyAnOperatorsCommandForMessagesReachesTheApplicationButAWritersQueryDoes() {
+        ShardId shard = new ShardId("raft");
+        Bytes request = new Messages.Resolve(List.of(), false).encode();
+        try (QuorateClient writer = clientOf("writer");
+                QuorateClient operator = clientOf("operator")) {
+            assertThat(writer.shard(shard).appendAndWait(request))
+                    .isInstanceOfSatisfying(AppendOutcome.Rejected.class, rejected -> assertThat(rejected.reason())
+                            .isEqualTo(RejectReason.PERMISSION_DENIED));
+            assertThat(operator.shard(shard).appendAndWait(request)).asString().doesNotContain("PERMISSION_DENIED");
+            assertThatThrownBy(() -> writer.shard(shard).queryAndWait(request))
+                    .as("kv finds it malformed")
+                    .isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
+    private static QuorateClient clientOf(String name) {
+        return QuorateClient.create(ClientConfig.of(nodes.address(1))
+                .withTls(credentials.certificate(name))
+                .withTimeout(TIMEOUT));
     }
 
     @Test

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.node.check.Preflight;
+import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.route.Router;
 import io.quorate.tables.Outbox;
 import io.quorate.tables.Refusal;
@@ -19,6 +21,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,7 +114,39 @@ class TablesStatusTest {
             awaitStatus(nodes, ExitCode.PARTLY, "index_unready", "by-text");
             book.call(new Write("zoe", new Note("zoe", 2, "bye"), 0));
             awaitStatus(nodes, ExitCode.OK, "healthy");
+            assertThatAnIncompatibleBuildIsNamedBeforeAnyCall(nodes, schema);
         }
+    }
+
+    private static void assertThatAnIncompatibleBuildIsNamedBeforeAnyCall(
+            LocalCluster nodes, AtomicReference<Schema> schema) throws IOException {
+        Schema compatible = schema.get();
+        Schema other = firstVersion()
+                .version(2)
+                .index(NOTES.index("by-text", "author", "text"))
+                .build();
+        nodes.run("snapshot take high");
+        assertThat(problemsOf(nodes, compatible)).isEmpty();
+        assertThat(problemsOf(nodes, other)).singleElement().asString().contains("high would halt", "index by-text");
+
+        schema.set(other);
+        nodes.stopInOrder("n1");
+        nodes.start(1);
+        await().untilAsserted(() -> assertThat(
+                        nodes.replica("n1", "high").flatMap(it -> it.status().problem()))
+                .hasValueSatisfying(problem -> assertThat(problem).asString().contains("contradicts version 2")));
+
+        schema.set(compatible);
+        nodes.stopInOrder("n1");
+        nodes.start(1);
+        awaitStatus(nodes, ExitCode.OK, "healthy");
+    }
+
+    private static List<Preflight.Problem> problemsOf(LocalCluster nodes, Schema schema) {
+        Preflight found = new Preflight();
+        found.storedShards(nodes.data(1), ApplicationCatalog.builtIn().with(() -> new TableApplication(schema)));
+        assertThat(found.warnings()).isEmpty();
+        return found.problems();
     }
 
     @Test

@@ -22,6 +22,7 @@ import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.ship.HttpShipping;
+import io.quorate.tables.wire.Messages;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.KeyRanges;
 import io.quorate.topology.route.Route;
@@ -246,6 +247,19 @@ class HttpAccessTest {
                         .isIn(200, 202, 302, 400, 404, 409);
             }
         });
+    }
+
+    @Test
+    void aCommandForMessagesNeedsAnOperator() {
+        byte[] settle = new Messages.Resolve(List.of(), false).encode().toArray();
+        for (String path : List.of("shards/orders/entries", "shards/users/entries?key=n1")) {
+            grant("writer");
+            withToken.send("POST", path, settle).expect(403, "needs the role operator");
+            grant("operator");
+            assertThat(withToken.send("POST", path, settle).status())
+                    .as("the answer of kv")
+                    .isIn(400, 409);
+        }
     }
 
     @Test

@@ -3,11 +3,13 @@ package io.quorate.server.api;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
+import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.kv.client.SessionToken;
 import io.quorate.statemachine.raft.ApplicationCatalog;
+import io.quorate.statemachine.route.NodeCommands;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
@@ -25,6 +27,9 @@ final class ApplicationApi {
 
     static CompletableFuture<HttpReply> append(ShardTarget shard, HttpCall call) {
         DataOptions.requireUnconditional(call);
+        if (NodeCommands.includes(call.body())) {
+            call.require(AccessRole.OPERATOR, shard.id());
+        }
         ShardClient client = shard.writer();
         return client.append(call.body(), DataOptions.concern(shard, call), client.defaultTimeout())
                 .thenApply(outcome -> {

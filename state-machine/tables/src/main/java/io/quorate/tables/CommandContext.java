@@ -13,6 +13,7 @@ final class CommandContext {
     final String request;
 
     final boolean ofMessage;
+    final Erasures erasures = new Erasures();
     private long revision;
     private RandomGenerator random;
     private Refusal passing;

@@ -5,8 +5,8 @@ package io.quorate.tables;
  * revision and position for each key and drop what is not above them.
  *
  * @param key the routing key, which is the event's first field as text
- * @param revision that of the command that emitted it. It rises for each key, also through splits, failovers, restores, and a move of the rows
- *     to new shards by an import
+ * @param revision is the same for the events of one command, and rises for each key, also through splits, failovers, restores, and a move to
+ *     new shards. It follows the wall clock's microseconds, and is not the command's {@link Writes#revision}
  * @param position counts the events of that command, from 0
  * @param <E> the event's record
  */

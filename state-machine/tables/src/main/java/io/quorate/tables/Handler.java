@@ -104,8 +104,11 @@ final class Handler<Q, R> {
     }
 
     Bytes encode(Request<?> request) {
-        TupleWriter out = new TupleWriter().string(name);
-        requests.write(out, type().cast(request));
+        return encode(request, new TupleWriter());
+    }
+
+    Bytes encode(Request<?> request, TupleWriter out) {
+        requests.write(out.string(name), type().cast(request));
         return out.toBytes();
     }
 

@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.VersionSupport;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Turns the exception of one call of a handler into a refusal. */
@@ -24,14 +25,14 @@ final class HandlerFailures {
             result = handler.apply(watched);
         } catch (RuntimeException e) {
             watched.checkStore();
+            if (e instanceof Refusal refusal && refusal.code().equals(Optional.of(Refusal.WRONG_SHARD))) {
+                repeatTimer(entry, transaction);
+            }
             if (e instanceof Refusal || mustHalt(e)) {
                 throw e;
             }
             transaction.reportFailure(e);
-            if (transaction.featureLevel()
-                    >= VersionSupport.SERVICES) { // No client would send a timer's command again.
-                transaction.timers().repeatIfRefused(entry.timestampMillis() + TIMER_DELAY_MILLIS);
-            }
+            repeatTimer(entry, transaction);
             // An exception's message may differ between JVMs, and a result must not.
             throw new Refusal(
                     Refusal.HANDLER_FAILED,
@@ -39,6 +40,13 @@ final class HandlerFailures {
         }
         watched.checkStore();
         return result;
+    }
+
+    /** The handler is at fault, and a later version can mend it. No client would send a timer's command again. */
+    private static void repeatTimer(LogEntry entry, StateTransaction transaction) {
+        if (transaction.featureLevel() >= VersionSupport.SERVICES) {
+            transaction.timers().repeatIfRefused(entry.timestampMillis() + TIMER_DELAY_MILLIS);
+        }
     }
 
     private static boolean mustHalt(RuntimeException failure) {

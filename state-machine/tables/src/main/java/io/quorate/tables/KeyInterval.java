@@ -7,12 +7,27 @@ import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/** The routing keys from one value up to before another. Each bound is a tuple of one element. */
-record KeyInterval(Bytes from, Bytes to) {
+/** The routing keys from one value up to before another. Each bound is a tuple of one element, or is left open. */
+record KeyInterval(Optional<Bytes> from, Optional<Bytes> to) {
     /** It decides which commands are refused, so it is part of every apply function and must not change. */
     private static final long MAX_LISTED_NUMBERS = 1024;
 
+    boolean isOpen() {
+        return from.isEmpty() || to.isEmpty();
+    }
+
     boolean isOwnedIn(StateView view) {
+        if (!isOpen()) {
+            return owns(view, from.get(), to.get());
+        } else if (from.or(() -> to).filter(RoutingKeys::isNumber).isPresent()) {
+            return view.ownsAll(Bytes.EMPTY, Optional.empty());
+        }
+        return view.ownsAll(
+                from.map(bound -> RoutingKeys.of(bound, 0)).orElse(Bytes.EMPTY),
+                to.map(bound -> RoutingKeys.of(bound, 0)));
+    }
+
+    private static boolean owns(StateView view, Bytes from, Bytes to) {
         if (from.compareTo(to) >= 0 || view.ownsAll(Bytes.EMPTY, Optional.empty())) {
             return true;
         }

@@ -96,14 +96,20 @@ public final class Range<R extends Record> {
         return Optional.of(RoutingKeys.of(values, in.position()));
     }
 
-    /** Returns the bounds of the routing key, if {@code from} and {@code to} have both set one. */
+    /** Returns the bounds of the routing key, of which there may be none. It is empty if {@code where} has fixed that key. */
     Optional<KeyInterval> interval() {
-        boolean bounded = fields().names().indexOf(table.fields.names().get(0)) == fixedFields
-                && !span.from().equals(fixed)
-                && !span.to().equals(TupleWriter.endOf(fixed));
-        return bounded
-                ? Optional.of(new KeyInterval(
-                        StoreKeys.tail(span.from(), fixed.length()), StoreKeys.tail(span.to(), fixed.length())))
+        int position = fields().names().indexOf(table.fields.names().get(0));
+        if (position >= 0 && position < fixedFields) {
+            return Optional.empty();
+        }
+        boolean next = position == fixedFields;
+        return Optional.of(
+                new KeyInterval(bound(span.from(), fixed, next), bound(span.to(), TupleWriter.endOf(fixed), next)));
+    }
+
+    private Optional<Bytes> bound(Bytes end, Bytes unbounded, boolean ofRoutingKey) {
+        return ofRoutingKey && !end.equals(unbounded)
+                ? Optional.of(StoreKeys.tail(end, fixed.length()))
                 : Optional.empty();
     }
 

@@ -13,9 +13,8 @@ import java.util.function.Predicate;
 
 /**
  * The tables of one shard at one moment, as a handler sees them. It is valid only during the handler's call. It never shows rows that belong
- * to another shard, even while a split has not removed them yet. A read that names the routing key of another shard, alone or
- * between two bounds, throws a {@link Refusal}, except in a {@linkplain Schema.Builder#queryAll query on all shards}, which finds nothing there. A range that leaves the
- * routing key open at either end has the rows of this shard.
+ * to another shard, even while a split has not removed them yet. A read of another shard's routing key, or of a range that can include one,
+ * throws a {@link Refusal}, except in a {@linkplain Schema.Builder#queryAll query on all shards}, which finds nothing there.
  *
  * <p>A read of an index that is not {@linkplain #isReady ready} throws a {@link Refusal}.
  */
@@ -144,14 +143,15 @@ public sealed class Reads permits Writes {
 
     void checkReadable(Range<?> range) {
         range.routingKey().or(range::laterRoutingKey).ifPresent(this::checkOwns);
-        checkOwnsInterval(range);
+        range.interval().ifPresent(interval -> checkOwns(range, interval));
         checkReady(range);
     }
 
-    /** A range with two bounds on the routing key names each key between them. */
-    final void checkOwnsInterval(Range<?> range) {
-        if (keys.isPresent()
-                && range.interval().filter(it -> !it.isOwnedIn(view)).isPresent()) {
+    final void checkOwns(Range<?> range, KeyInterval interval) {
+        if (keys.isPresent() && interval.isOpen()) {
+            keys.get().noteOpenRange(range.table);
+        }
+        if (keys.isPresent() && !interval.isOwnedIn(view)) {
             throw Refusal.of(
                     Refusal.WRONG_SHARD,
                     "a range of " + range.table + " includes routing keys of another shard; read it with a queryAll");

@@ -1,6 +1,7 @@
 package io.quorate.tables;
 
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.wire.FullForm;
 import io.quorate.tables.wire.RefusalText;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,8 +35,8 @@ public final class Refusal extends RuntimeException {
     /** A request cannot be decoded, or has a bad cursor or limit. */
     public static final String BAD_REQUEST = "bad-request";
 
-    /** The client and the shard declare the request or its result with different fields. */
-    public static final String SCHEMA_MISMATCH = "schema-mismatch";
+    /** The client and the shard declare the request or its result with different fields, or the client would erase a field that it lacks. */
+    public static final String SCHEMA_MISMATCH = FullForm.REFUSAL;
 
     /** The handler has thrown another exception, which the nodes have logged. */
     public static final String HANDLER_FAILED = "handler-failed";

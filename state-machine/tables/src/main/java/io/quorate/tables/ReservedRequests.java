@@ -57,16 +57,22 @@ final class ReservedRequests {
 
     static void validate(Layout layout, Reserved command) {
         if (command instanceof Reserved.Insert insert) {
-            if (!layout.catalog().imports()) {
-                throw new CodecException("version " + layout.version()
-                        + " of the schema accepts no imports; a new version can add allowImports()");
-            }
-            layout.table(insert.table());
+            checkImports(layout, insert.table());
+        } else if (command instanceof Reserved.InsertPart part) {
+            checkImports(layout, part.table());
         } else if (command instanceof Reserved.Acknowledge done) {
             layout.outbox(done.outbox()).orElseThrow(() -> layout.unknown("outbox", done.outbox()));
         } else {
             throw new CodecException("a reserved query was sent as a command");
         }
+    }
+
+    private static void checkImports(Layout layout, String table) {
+        if (!layout.catalog().imports()) {
+            throw new CodecException("version " + layout.version()
+                    + " of the schema accepts no imports; a new version can add allowImports()");
+        }
+        layout.table(table);
     }
 
     /** @param command has passed {@link #validate} */
@@ -76,9 +82,37 @@ final class ReservedRequests {
             done.keys().forEach(key -> transaction.delete(StoreKeys.join(prefix, key)));
             return Bytes.EMPTY;
         }
-        Reserved.Insert insert = (Reserved.Insert) command;
+        Reserved.Insert insert =
+                command instanceof Reserved.InsertPart part ? gather(part, transaction) : (Reserved.Insert) command;
         Revisions.beforeImport(layout, entry, transaction);
         return Inserted.CODEC.encode(insert(layout.table(insert.table()), insert.rows(), transaction));
+    }
+
+    /** Keeps a part, and returns no row until the last one. The first part drops what an interrupted import has left. */
+    private static Reserved.Insert gather(Reserved.InsertPart part, StateTransaction transaction) {
+        Bytes prefix =
+                new TupleWriter().integer(0).string("import").uuid(part.row()).toBytes();
+        List<Bytes> keys = new ArrayList<>();
+        TupleWriter row = new TupleWriter();
+        if (part.position() == 0 || part.last()) {
+            transaction.scanPrefix(prefix, (key, value) -> {
+                if (part.position() > 0) {
+                    row.raw(value);
+                }
+                return keys.add(key);
+            });
+            keys.forEach(transaction::delete);
+        }
+        if (!part.last()) {
+            transaction.put(
+                    new TupleWriter().raw(prefix).integer(part.position()).toBytes(), part.part());
+            return new Reserved.Insert(part.table(), List.of());
+        }
+        Bytes whole = row.raw(part.part()).toBytes();
+        if (!Reserved.InsertPart.idOf(whole).equals(part.row())) {
+            throw Refusal.of(Refusal.BAD_REQUEST, "parts of the row are missing, as when two imports send it at once");
+        }
+        return new Reserved.Insert(part.table(), List.of(whole));
     }
 
     private static <R extends Record> Reserved.Placed place(StoredTable<R> stored, List<Bytes> rows) {

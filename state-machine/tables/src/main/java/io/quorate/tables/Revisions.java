@@ -3,13 +3,14 @@ package io.quorate.tables;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.VersionSupport;
 
 /**
- * The revisions that handlers and events get. When rows move to a new shard, receivers still remember the ids of the old shard's events. So
- * in a schema with an outbox, an import lets revisions continue at the wall clock's microseconds, as a restore does. A shard applies fewer
- * entries than that, so they are then above those of every earlier shard.
+ * The revisions that handlers and events get. When a key moves to a new shard, others still remember the old shard's numbers. So an import lets
+ * revisions continue at the wall clock's microseconds, as a restore does, and the revisions of events always follow that clock. A shard applies
+ * fewer entries than that, so they are above those of every earlier shard.
  */
 final class Revisions {
     /** The microseconds of the year 2112. A later clock is ignored, so that revisions stay below 2^53. */
@@ -19,16 +20,34 @@ final class Revisions {
 
     static long of(LogEntry entry, StateTransaction transaction) {
         return Math.max(
-                transaction.revisionOf(entry), offset(transaction) + entry.lsn().value());
+                transaction.revisionOf(entry),
+                stored(StoreKeys.REVISIONS, transaction) + entry.lsn().value());
     }
 
     static void beforeImport(Layout layout, LogEntry entry, StateTransaction transaction) {
-        if (transaction.featureLevel() >= VersionSupport.OUTCOMES
-                && !layout.catalog().outboxes().isEmpty()) {
+        int level = layout.catalog().outboxes().isEmpty() ? VersionSupport.SERVICES : VersionSupport.OUTCOMES;
+        if (transaction.featureLevel() >= level) {
             long clock = transaction.wallClockMillis(entry);
             if (clock < LATEST_CLOCK_MILLIS && clock * 1000 > of(entry, transaction)) {
                 usedUpTo(clock * 1000, entry, transaction);
             }
+        }
+    }
+
+    /** Returns the revision for the events of a command that has this one. */
+    static long ofEvents(long revision, LogEntry entry, StateTransaction transaction) {
+        if (transaction.featureLevel() < VersionSupport.SERVICES) {
+            return revision;
+        }
+        long clock = transaction.wallClockMillis(entry);
+        long rising = Math.max(revision, stored(StoreKeys.LAST_EVENT, transaction) + 1);
+        return clock < LATEST_CLOCK_MILLIS ? Math.max(rising, clock * 1000) : rising;
+    }
+
+    static void emitted(long revision, StateTransaction transaction) {
+        if (transaction.featureLevel() >= VersionSupport.SERVICES) {
+            transaction.put(
+                    StoreKeys.LAST_EVENT, new TupleWriter().integer(revision).toBytes());
         }
     }
 
@@ -38,10 +57,7 @@ final class Revisions {
         transaction.put(StoreKeys.REVISIONS, new TupleWriter().integer(offset).toBytes());
     }
 
-    private static long offset(StateTransaction transaction) {
-        return transaction
-                .get(StoreKeys.REVISIONS)
-                .map(row -> new TupleReader(row).integer())
-                .orElse(0L);
+    private static long stored(Bytes key, StateTransaction transaction) {
+        return transaction.get(key).map(row -> new TupleReader(row).integer()).orElse(0L);
     }
 }

@@ -20,6 +20,8 @@ import java.util.regex.Pattern;
  * (0, "head")                                  the catalog's version and fingerprint
  * (0, "catalog")                               the catalog
  * (0, "revisions")                             after an import or messages: what to add to an LSN, see {@link Revisions}
+ * (0, "last event")                            the revision of the newest event
+ * (0, "import", row, position)                 a part of a large row, until its last one is imported
  * (0, "messages")                              the origin and the size of the {@link MessageQueue}
  * (0, "stalled")                               the receivers that take no messages, or none of some request
  * (0, "holds")                                 the {@link MessageHolds} of backups
@@ -48,6 +50,8 @@ final class StoreKeys {
     static final Bytes CATALOG = new TupleWriter().integer(0).string("catalog").toBytes();
     static final Bytes REVISIONS =
             new TupleWriter().integer(0).string("revisions").toBytes();
+    static final Bytes LAST_EVENT =
+            new TupleWriter().integer(0).string("last event").toBytes();
 
     private static final int PAGE_BYTES = 1 << 20;
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,62}");

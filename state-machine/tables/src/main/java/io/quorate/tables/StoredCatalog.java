@@ -52,7 +52,7 @@ final class StoredCatalog {
             if (head.isPresent()) {
                 Migration.begin(checked(schema, head.get(), transaction), layout, transaction);
             } else {
-                checkEmpty(schema, transaction);
+                foreignData(schema, transaction).ifPresent(StoredCatalog::halt);
             }
             transaction.put(StoreKeys.HEAD, layout.head());
             transaction.put(StoreKeys.CATALOG, CODEC.encode(layout.catalog()));
@@ -60,28 +60,52 @@ final class StoredCatalog {
         return layout;
     }
 
-    private static void checkEmpty(Schema schema, StateView view) {
+    /** Says why each command would halt this build's replica. */
+    static Optional<String> objection(Schema schema, StateView view) {
+        Optional<Bytes> head = view.get(StoreKeys.HEAD);
+        return head.isPresent() ? contradiction(schema, head.get(), view) : foreignData(schema, view);
+    }
+
+    private static Optional<String> foreignData(Schema schema, StateView view) {
         boolean[] found = {false};
         view.scan(Bytes.EMPTY, Optional.empty(), (key, value) -> {
             found[0] = true;
             return false;
         });
-        if (found[0]) {
-            throw new IllegalStateException("the shard has data but no catalog, so an earlier build of " + schema.name()
-                    + " did not use tables; create a new shard for this build");
+        return found[0]
+                ? Optional.of("the shard has data but no catalog, so an earlier build of " + schema.name()
+                        + " did not use tables; create a new shard for this build")
+                : Optional.empty();
+    }
+
+    private static Optional<String> contradiction(Schema schema, Bytes head, StateView view) {
+        int version = versionIn(head);
+        if (version > schema.version()) {
+            return Optional.of("the shard is at version " + version + " of " + schema.name()
+                    + ", and this build ends at " + schema.version());
         }
+        Layout own = schema.layout(version);
+        if (own.head().equals(head)) {
+            return Optional.empty();
+        }
+        List<String> differences = own.catalog()
+                .differencesFrom(CODEC.decode(view.get(StoreKeys.CATALOG).orElseThrow()));
+        return Optional.of("this build of " + schema.name() + " contradicts version " + version
+                + " of the schema, as the shard has stored it: " + String.join("; ", differences)
+                + ". Start a build that declares that version as it was, and its additions after version("
+                + (version + 1) + ")");
     }
 
     private static Layout checked(Schema schema, Bytes head, StateView view) {
-        Layout own = schema.layout((int) new TupleReader(head).integer());
-        if (!own.head().equals(head)) {
-            List<String> differences = own.catalog()
-                    .differencesFrom(CODEC.decode(view.get(StoreKeys.CATALOG).orElseThrow()));
-            throw new IllegalStateException("this build of " + schema.name() + " contradicts version " + own.version()
-                    + " of the schema, as the shard has stored it: " + String.join("; ", differences)
-                    + ". Start a build that declares that version as it was, and its additions after version("
-                    + (own.version() + 1) + ")");
-        }
-        return own;
+        contradiction(schema, head, view).ifPresent(StoredCatalog::halt);
+        return schema.layout(versionIn(head));
+    }
+
+    private static int versionIn(Bytes head) {
+        return (int) new TupleReader(head).integer();
+    }
+
+    private static void halt(String objection) {
+        throw new IllegalStateException(objection);
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleCodec;
+import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.VersionSupport;
@@ -57,10 +58,16 @@ record StoredTable<R extends Record>(
         return backfills.isEmpty() ? Optional.empty() : Optional.of(backfills.get(backfills.size() - 1));
     }
 
-    /** A failure here is not a refusal, because a replica with another build may be able to read the row. */
     private R decodeFields(Bytes value) {
+        return read(new TupleReader(value));
+    }
+
+    /** A failure here is not a refusal, because a replica with another build may be able to read the row. */
+    R read(TupleReader fields) {
         try {
-            return rows.decode(value);
+            R row = rows.read(fields);
+            fields.end();
+            return row;
         } catch (CodecException e) {
             throw new MustHaltException(
                     "a row of " + table + " cannot be read: " + Refusal.reasonOf(e) + ". Start a build whose "

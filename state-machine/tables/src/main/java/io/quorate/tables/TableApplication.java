@@ -20,6 +20,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.VersionSupport;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,10 +44,10 @@ import java.util.function.UnaryOperator;
  * }</pre>
  *
  * <p>The shard stores a catalog of its tables, indexes, outboxes and commands. A build that declares the stored version differently halts its
- * replica before it writes anything, and names the difference. The kit's {@code upgradeFrom} finds the same mistake before a deployment.
+ * replica when that opens, and names the difference. {@code node --check} and the kit's {@code upgradeFrom} find the same mistake before a deployment.
  *
- * <p>It also answers the requests of relays and of {@code quorate tables}. An application cannot see its caller, so any reader of the shard
- * can list all its rows, and any writer can delete pending events and messages, or forge a message.
+ * <p>It also answers the requests of relays and of {@code quorate tables}. So any reader of the shard can list all its rows, and any writer
+ * can run a relay. Only nodes and operators can deliver and settle messages.
  */
 public class TableApplication implements Application, Inspectable, MessageSender {
     private static final Bytes ACKNOWLEDGE =
@@ -159,21 +160,19 @@ public class TableApplication implements Application, Inspectable, MessageSender
                     (handler, encoded, message, context) ->
                             run(layout, handler, message, context, transaction, keyUse(handler, encoded, message)));
         } else if (command.startsWith(Reserved.MARK)) {
-            Reserved reserved = Reserved.decode(command);
+            Reserved reserved = Reserved.decode(command, transaction.featureLevel());
             ReservedRequests.validate(layout, reserved);
             return () -> ReservedRequests.apply(layout, reserved, entry, transaction);
         }
         TupleReader in = new TupleReader(command);
         Handler<?, ?> handler =
                 commandHandler(layout, in, entry.record().timer().isPresent());
+        CommandContext context = CommandContext.of(entry, handler.name());
+        if (transaction.featureLevel() >= VersionSupport.SERVICES && handler.kind() == Handler.Kind.COMMAND) {
+            in.observe(context.erasures.observerOf(handler));
+        }
         Request<?> request = handler.decode(in);
-        return () -> run(
-                layout,
-                handler,
-                request,
-                CommandContext.of(entry, handler.name()),
-                transaction,
-                keyUse(handler, command, request));
+        return () -> run(layout, handler, request, context, transaction, keyUse(handler, command, request));
     }
 
     private Bytes run(
@@ -225,6 +224,11 @@ public class TableApplication implements Application, Inspectable, MessageSender
                 MessageRequests.counts(layout, view),
                 rowCheck.advance(layout, schema.newest(), view),
                 rowCheck.hasMore());
+    }
+
+    @Override
+    public final Optional<String> incompatibility(StateView view) {
+        return StoredCatalog.objection(schema, view);
     }
 
     @Override

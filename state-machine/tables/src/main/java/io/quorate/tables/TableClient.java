@@ -10,12 +10,15 @@ import io.quorate.statemachine.route.Router;
 import io.quorate.statemachine.route.ShardSet;
 import io.quorate.tables.Delivery.Receiver;
 import io.quorate.tables.Handler.Kind;
+import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.wire.FullForm;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.ReadUnavailableException;
 import java.io.Closeable;
 import java.util.Collection;
 import java.util.List;
@@ -110,7 +113,7 @@ public final class TableClient {
      * @throws Refusal if the handler has refused it, or the shard declares the request or its result with other fields
      * @throws TypedShard.NoResultException if a command was rejected, its outcome is unknown, or it is committed but a synchronous standby has
      *     not confirmed it. The exception's {@code outcome()} says which
-     * @throws io.quorate.wal.log.ReadUnavailableException if no replica answers a query in time
+     * @throws ReadUnavailableException if no replica answers a query in time
      * @throws IllegalArgumentException if the request cannot be encoded, or a query is unknown to the shard or fails there
      */
     public <R> R call(Request<R> request) {
@@ -257,11 +260,44 @@ public final class TableClient {
         }
 
         R appendAndWait(ShardClient shard) {
-            return result(shard, commands.appendAndWait(handler, shard, bytes));
+            AppendOutcome first = commands.appendAndWait(handler, shard, bytes);
+            Optional<Bytes> full;
+            try {
+                full = FullForm.mayHelp(first)
+                        ? fullForm(shard.queryAndWait(CheckedCommands.DESCRIBE))
+                        : Optional.empty();
+            } catch (ReadUnavailableException | IllegalArgumentException noCatalog) {
+                full = Optional.empty();
+            }
+            return result(shard, full.map(shard::appendAndWait).orElse(first));
         }
 
         CompletableFuture<R> append(ShardClient shard) {
-            return commands.append(handler, shard, bytes).thenApply(outcome -> result(shard, outcome));
+            return commands.append(handler, shard, bytes)
+                    .thenCompose(first -> FullForm.after(
+                            first,
+                            () -> shard.query(
+                                            CheckedCommands.DESCRIBE,
+                                            ReadConsistency.LINEARIZABLE,
+                                            ReadPreference.PRIMARY)
+                                    .thenApply(this::fullForm),
+                            shard::append))
+                    .thenApply(outcome -> result(shard, outcome));
+        }
+
+        /** Writes each field that both this client and the shard know. It is empty if that changes nothing. */
+        private Optional<Bytes> fullForm(QueryResult description) {
+            int version = CheckedCommands.catalogIn(description.value()).version();
+            Handler<?, ?> shared =
+                    schema.layout(Math.min(version, schema.version())).handler(request);
+            return Optional.of(shared.encode(request, new TupleWriter().keepingZeros()))
+                    .filter(full -> !full.equals(bytes) && !dropsFields(shared));
+        }
+
+        /** The codec of an older version leaves out later fields, and another command must not go in this one's place. */
+        private boolean dropsFields(Handler<?, ?> older) {
+            return !older.encode(request)
+                    .equals(schema.newest().handler(request).encode(request));
         }
 
         R result(ShardClient shard, AppendOutcome outcome) {

@@ -32,11 +32,15 @@ public final class Writes extends Reads {
     /** Even with each byte escaped, a message then fits an entry of the smallest preset. */
     private static final int MAX_MESSAGE_BYTES = 100 << 10;
 
+    /** Such a row still fits the answer and the line of an export. A larger one from before this limit may keep its size. */
+    private static final int MAX_ROW_BYTES = 8 << 20;
+
     private final LogEntry entry;
     private final StateTransaction transaction;
     private final EmitTimes emitTimes;
     private final CommandContext context;
     private final Sending sending;
+    private long eventRevision;
     private int events;
 
     Writes(Layout layout, CommandContext context, StateTransaction transaction, KeyUse keys, EmitTimes emitTimes) {
@@ -51,7 +55,8 @@ public final class Writes extends Reads {
     /**
      * Inserts a row, or replaces the one with the same key, and returns the argument. Fields that a later version adds are not stored.
      *
-     * @throws Refusal if another row has the same values in a unique index
+     * @throws Refusal if another row has the same values in a unique index, the row exceeds 8 MiB, or it would lose the value of a field that
+     *     the request's sender does not know
      */
     public <R extends Record> R put(Table<?, R> table, R row) {
         return write(table, row, true);
@@ -74,6 +79,12 @@ public final class Writes extends Reads {
         if (!replaces && transaction.get(key).isPresent()) {
             throw Refusal.of(Refusal.DUPLICATE_KEY, table + " already has a row with this key");
         }
+        if (value.length() > MAX_ROW_BYTES
+                && transaction.featureLevel() >= VersionSupport.SERVICES
+                && value.length() > transaction.get(key).map(Bytes::length).orElse(0)) {
+            throw Refusal.of(Refusal.BAD_VALUE, "a row of " + table + " exceeds " + MAX_ROW_BYTES + " bytes");
+        }
+        context.erasures.check(stored, key, value, transaction);
         stored.put(transaction, key, row, value);
         return row;
     }
@@ -130,11 +141,15 @@ public final class Writes extends Reads {
     /** Stores an event for the outbox's relay. */
     public <E extends Record> void emit(Outbox<E> outbox, E event) {
         Bytes value = encoded(outbox, () -> layout.events(outbox).encode(event));
-        Bytes key = outbox.storeKey(value, revision(), events);
+        if (events == 0) {
+            eventRevision = Revisions.ofEvents(revision(), entry, transaction);
+        }
+        Bytes key = outbox.storeKey(value, eventRevision, events);
         ownedRoutingKey(key, outbox.prefix);
         transaction.put(key, value);
         if (events++ == 0) {
-            emitTimes.note(revision(), transaction.wallClockMillis(entry));
+            Revisions.emitted(eventRevision, transaction);
+            emitTimes.note(eventRevision, transaction.wallClockMillis(entry));
         }
     }
 
@@ -180,7 +195,7 @@ public final class Writes extends Reads {
     /**
      * Returns this command's revision, which is higher than that of any earlier command for the same routing key. It suits a row's version,
      * or a generated id beside the routing key. Another shard may use the same number, and so may an imported row from elsewhere, so store a row with
-     * such an id by {@link #insert}. It jumps to a number near 2^51 after a restore, and after an import into a schema with an outbox.
+     * such an id by {@link #insert}. It jumps to a number near 2^51 after a restore, and after an import.
      */
     public long revision() {
         return context.revision(transaction);
@@ -200,7 +215,9 @@ public final class Writes extends Reads {
         range.routingKey().ifPresent(this::checkOwns);
         if (transaction.featureLevel() >= VersionSupport.OUTCOMES) { // Release 0.7 finds no rows there.
             range.laterRoutingKey().ifPresent(this::checkOwns);
-            checkOwnsInterval(range);
+            range.interval()
+                    .filter(it -> !it.isOpen() || transaction.featureLevel() >= VersionSupport.SERVICES)
+                    .ifPresent(interval -> checkOwns(range, interval));
         }
         try {
             checkReady(range);

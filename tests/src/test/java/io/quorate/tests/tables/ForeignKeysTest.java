@@ -19,6 +19,7 @@ import io.quorate.tests.tables.Depot.Change;
 import io.quorate.tests.tables.Depot.Find;
 import io.quorate.tests.tables.Depot.Look;
 import io.quorate.tests.tables.Depot.Use;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.IdempotencyKey;
 import java.util.List;
 import java.util.Map;
@@ -81,21 +82,57 @@ class ForeignKeysTest {
     }
 
     @Test
-    void aRangeWithTwoBoundsIsRefusedIfItIncludesAKeyOfAnotherShard() {
+    void aRangeThatLeavesTheRoutingKeyOpenIsNamedInOneShardAndRefusedAfterASplit() {
+        depots.call(new Change(1, 1, Use.GET, false));
+        assertThat(depots.call(new Look(1, 1, Use.ALL))).isOne();
+        assertThat(shard.unnamedKeys()).singleElement().asString().contains("Look", "open range", "queryAll");
+
+        shard.splitAt("5");
+
+        for (Request<Long> request : List.of(new Look(1, 1, Use.ALL), new Change(1, 1, Use.ALL, false))) {
+            assertThatThrownBy(() -> depots.call(request))
+                    .isInstanceOfSatisfying(
+                            Refusal.class, refusal -> assertThat(refusal.code()).contains(Refusal.WRONG_SHARD));
+        }
+        assertThat(depots.call(new Find(1))).isOne();
+    }
+
+    @Test
+    void anOldEntryThatHasReadAnOpenRangeKeepsItsOutcome() {
+        try (ShardDriver old = ShardDriver.of(() -> Level12.of(new Depot()))) {
+            Bytes command = Depot.SCHEMA.encode(new Change(1, 1, Use.ALL, false));
+            assertThat(old.splitAt("5").get(0).apply(command).refused()).isFalse();
+        }
+    }
+
+    @Test
+    void aRangeIsRefusedIfItCanIncludeAKeyOfAnotherShard() {
         record Word(String text) {}
         record Count(int number) {}
         Table<Word, Word> words = Table.of("words", Word.class, Word.class);
         Table<Count, Count> counts = Table.of("counts", Count.class, Count.class);
+        Range<Word> belowM = words.all().to("m");
         Map<Range<?>, Boolean> allowed = Map.of(
-                words.all().from("a").to("m"), true,
-                words.all().from("a").to("ma"), false,
-                words.all().from("n").to("m"), true,
-                words.all().from("a"), true,
-                counts.all().from(2).to(4), true,
-                counts.all().from(2).to(11), true,
-                counts.all().from(-5).to(3), false,
-                counts.all().from(10_000).to(30_000), true,
-                counts.all().from(2).to(30_000), false);
+                belowM,
+                false,
+                words.all().from("a").to("m"),
+                true,
+                words.all().from("a").to("ma"),
+                false,
+                words.all().from("n").to("m"),
+                true,
+                words.all().from("a"),
+                false,
+                counts.all().from(2).to(4),
+                true,
+                counts.all().from(2).to(11),
+                true,
+                counts.all().from(-5).to(3),
+                false,
+                counts.all().from(10_000).to(30_000),
+                true,
+                counts.all().from(2).to(30_000),
+                false);
         List<Range<?>> ranges = List.copyOf(allowed.keySet());
         Schema schema = Schema.builder("ranges", Spans.class)
                 .table(words)
@@ -106,7 +143,9 @@ class ForeignKeysTest {
         try (ShardDriver whole = ShardDriver.of(() -> new TableApplication(schema))) {
             TableClient client = TableClient.of(schema, whole.route());
             IntStream.range(0, ranges.size()).forEach(i -> client.call(new Sweep("a", i)));
-            whole.splitAt("m").get(0).splitAt("0");
+            ShardDriver low = whole.splitAt("m").get(0);
+            assertThat(client.call(new Survey("a", ranges.indexOf(belowM)))).isZero();
+            low.splitAt("0");
             for (int i = 0; i < ranges.size(); i++) {
                 for (Request<Long> request : List.of(new Sweep("a", i), new Survey("a", i))) {
                     Throwable thrown = catchThrowable(() -> client.call(request));

@@ -22,6 +22,7 @@ import io.quorate.wal.log.RejectReason;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -70,7 +71,7 @@ class OutboxTest {
         assertThat(events).extracting(event -> event.value().text()).containsExactly("one", "two", "three");
         assertThat(events)
                 .extracting(Event::id)
-                .containsExactly("a/" + first + "/0", "a/" + first + "/1", "a/" + (first + 2) + "/0");
+                .containsExactly("a/" + first + "/0", "a/" + first + "/1", "a/" + (first + 1) + "/0");
         assertThat(deliver(library)).isEmpty();
     }
 
@@ -228,8 +229,8 @@ class OutboxTest {
             assertThat(events.get(1).revision()).isGreaterThan(inherited.revision());
             halves.get(i).finishTrim();
             assertThat(halves.get(i).state())
-                    .as("only the catalog and its head")
-                    .hasSize(2);
+                    .as("only the catalog, its head and the last event's revision")
+                    .hasSize(3);
         }
     }
 
@@ -256,5 +257,23 @@ class OutboxTest {
             scheduler.shutdownNow();
         }
         assertThat(accepted).containsExactly("one", "two");
+    }
+
+    @Test
+    void theIdsOfANewShardAreAboveThoseOfAnEarlierOneAndRiseWhileTheClockGoesBack() {
+        library.call(new Announce("a", List.of("old")));
+        List<Event<Notice>> events = deliver(library);
+        try (ShardDriver later = ShardDriver.of(Library::new)) {
+            TableClient client = Library.client(later);
+            later.advanceTime(Duration.ofSeconds(1));
+            client.call(new Announce("a", List.of("new")));
+            later.moveWallClock(Duration.ofDays(-1));
+            client.call(new Announce("a", List.of("newer")));
+            events.addAll(deliver(client));
+        }
+        assertThat(events.stream().map(Event::revision).toList())
+                .hasSize(3)
+                .isSorted()
+                .doesNotHaveDuplicates();
     }
 }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -121,5 +122,20 @@ class PinnedTablesTest {
                     plain ? String.valueOf((char) each) : "\\" + HexFormat.of().toHexDigits(each));
         }
         return text.toString();
+    }
+
+    @Test
+    void theLastEventAndThePartsOfARowKeepTheirBytesAtLevel13() {
+        try (ShardDriver shard = ShardDriver.of(Library::new, 2)) {
+            send(shard, new Library.Announce("a", List.of("one")));
+            send(shard, new Reserved.InsertPart("books", new UUID(1, 2), 1, Bytes.utf8("x"), false).encode());
+            dump(shard);
+        }
+        String part = "0\\00\\00\\00\\00\\00\\00\\00\\01\\00\\00\\00\\00\\00\\00\\00\\02\\15\\01";
+        assertThat(transcript.toString().lines().filter(line -> line.matches(".*(InsertPart|import|last event).*")))
+                .containsExactly(
+                        "applied \\fe\\02InsertPart\\00\\02books\\00" + part + "\\01x\\00 => \\14",
+                        "stored \\14\\02import\\00" + part + " => x",
+                        "stored \\14\\02last event\\00 => \\1b\\06*\\99\\ba\\0c`\\00");
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.tables.rows.RowsException;
 import io.quorate.tables.rows.RowsException.Reason;
 import io.quorate.tables.rows.TableShards;
 import io.quorate.tables.rows.TableSummary;
+import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.Reserved.Inserted;
 import io.quorate.tests.kit.ShardDriver;
 import io.quorate.topology.ShardId;
@@ -32,6 +33,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -196,7 +198,39 @@ class RowsTest {
 
         assertThat(load(file(300) + line("s1000", 0, "later"))).isEqualTo(new Rows.Imported(300, 1));
         assertThat(export(() -> {})).isEqualTo(file(300));
-        assertFails(Reason.FAILED, "line 2: ", () -> load(line("t", 0, "x") + line("t", 1, "x".repeat(1024))));
+    }
+
+    @Test
+    void aRowThatExceedsACommandIsImportedInPartsAlsoAfterAnInterruptionAndThroughASplit() throws IOException {
+        shards.maxCommandBytes = 1024;
+        String file = line("t", 0, "x") + line("t", 1, "long\\u0000".repeat(2000));
+        shards.beforeAppend =
+                number -> Optional.<AppendOutcome>of(new AppendOutcome.Rejected(RejectReason.UNAVAILABLE, "no leader"))
+                        .filter(any -> number == 5);
+        assertFails(Reason.FAILED, "line 2: ", () -> load(file));
+
+        shards.maxCommandBytes = 2048;
+        assertThat(load(file)).isEqualTo(new Rows.Imported(1, 1));
+        assertThat(shards.first.state().keySet()).noneMatch(key -> key.utf8().contains("import"));
+
+        int splitAt = shards.appends + 3;
+        shards.beforeAppend = number -> {
+            if (number == splitAt) {
+                shards.splitLast();
+            }
+            return Optional.empty();
+        };
+        String more = line("u", 1, "y".repeat(9000));
+        assertThat(load(more).inserted()).isOne();
+        assertThat(export(() -> {})).isEqualTo(file + more);
+    }
+
+    @Test
+    void aPartOfARowIsRefusedBelowLevel13AsRelease08Does() {
+        try (ShardDriver old = ShardDriver.of(() -> Level12.of(new TableApplication(SCHEMA)))) {
+            Bytes part = new Reserved.InsertPart("seats", new UUID(0, 1), 0, Bytes.utf8("x"), false).encode();
+            assertThat(old.apply(part).value().utf8()).isEqualTo("this version has no record \"InsertPart\"");
+        }
     }
 
     @Test

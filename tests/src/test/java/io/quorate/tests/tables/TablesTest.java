@@ -277,21 +277,25 @@ class TablesTest {
     }
 
     @Test
-    void anImportLeavesTheRevisionsOfASchemaWithoutEventsAlone() {
+    void anImportRaisesTheRevisionsAboveThoseThatItsRowsMayHold() {
         record Name(String name) {}
         Schema schema = Schema.builder("names", Call.class)
                 .table(Table.of("names", Name.class, Name.class))
                 .allowImports()
                 .command(Revision.class, (request, state) -> state.revision())
                 .build();
+        Bytes insert = new Reserved.Insert(
+                        "names", List.of(Codecs.NEWEST.of(Name.class).encode(new Name("a"))))
+                .encode();
         try (ShardDriver names = ShardDriver.of(() -> new TableApplication(schema))) {
             TableClient client = TableClient.of(schema, names.route());
+            names.apply(insert);
+            assertThat(client.call(new Revision("a"))).isGreaterThan(ShardDriver.START.toEpochMilli() * 1000);
+        }
+        try (ShardDriver old = ShardDriver.of(() -> Level12.of(new TableApplication(schema)))) {
+            TableClient client = TableClient.of(schema, old.route());
             long before = client.call(new Revision("a"));
-
-            names.apply(new Reserved.Insert(
-                            "names", List.of(Codecs.NEWEST.of(Name.class).encode(new Name("a"))))
-                    .encode());
-
+            old.apply(insert);
             assertThat(client.call(new Revision("a"))).isEqualTo(before + 2);
         }
     }

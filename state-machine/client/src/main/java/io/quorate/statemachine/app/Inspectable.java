@@ -61,6 +61,11 @@ public interface Inspectable {
     /** Reads a bounded part of the state, under the rules of {@link Application#query}. */
     Report inspect(StateView view);
 
+    /** Says why this build cannot work with a state at all. A replica asks when it opens the state, and then halts. It must read little. */
+    default Optional<String> incompatibility(StateView view) {
+        return Optional.empty();
+    }
+
     /**
      * From now on, describes each request that uses a routing key which it has not named, and would so be refused or misread after a split.
      * The listener runs on the request's thread, and no result depends on it.

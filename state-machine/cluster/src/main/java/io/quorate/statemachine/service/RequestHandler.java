@@ -6,6 +6,7 @@ import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.route.NodeCommands;
 import io.quorate.statemachine.route.RouteJson;
 import io.quorate.statemachine.wire.ClientRequest;
 import io.quorate.statemachine.wire.ClientRequest.AppendGroup;
@@ -265,9 +266,19 @@ final class RequestHandler {
         answers.accept(new Answer.Refused(id, credit, Optional.empty(), reason, message));
     }
 
+    private Optional<String> denialOf(AppendGroup group) {
+        if (group.shard().equals(ShardId.METADATA)) {
+            return denial(AccessRole.NODE, "appending to shard", group.shard());
+        }
+        boolean ofNodes = access.isPresent()
+                && group.records().stream().anyMatch(record -> NodeCommands.includes(record.payload()));
+        return ofNodes
+                ? denial(AccessRole.OPERATOR, "delivering or settling the messages of shard", group.shard())
+                : denial(AccessRole.WRITER, "appending to shard", group.shard());
+    }
+
     private void handleAppends(AppendGroup group) {
-        AccessRole needed = group.shard().equals(ShardId.METADATA) ? AccessRole.NODE : AccessRole.WRITER;
-        Target target = find(group.shard(), group.life(), denial(needed, "appending to shard", group.shard()));
+        Target target = find(group.shard(), group.life(), denialOf(group));
         boolean room = target.shard().isPresent() && served.takeRoom(AppendAnswers.room(group));
         if (room) {
             HostedShard shard = target.shard().get();

@@ -105,6 +105,22 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
         }
     }
 
+    /** Opens a checkpoint where it lies, only to read it, even while another process owns it. API: internal. */
+    public StateStore openToRead(Path checkpoint) {
+        try {
+            StoreDatabase database = StoreDatabase.openReadOnly(shared, checkpoint);
+            try {
+                Position position = position(database, checkpoint);
+                return new RocksDbStateStore(shared, database, checkpoint, position, List.of(), () -> {}).onlyReading();
+            } catch (RocksDBException | RuntimeException e) {
+                database.close();
+                throw e;
+            }
+        } catch (RocksDBException e) {
+            throw StoreErrors.failed("opening", checkpoint, e);
+        }
+    }
+
     /** A live directory that holds a checkpoint's files, and has not been opened yet. */
     record Filled(Position position, Supplier<RocksDbStateStore> toRead, Supplier<RocksDbStateStore> toWrite) {}
 

@@ -9,6 +9,8 @@ import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.rows.CallJson;
 import io.quorate.tables.wire.CallQuery;
+import io.quorate.tables.wire.Catalog;
+import io.quorate.tables.wire.FullForm;
 import io.quorate.tables.wire.RefusalText;
 import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.wal.log.AppendOutcome;
@@ -28,12 +30,14 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class JsonCall {
     private final String name;
+    private final Bytes json;
     private final CallQuery.Prepared prepared;
     private final ShardClient preparer;
     private final long startNanos;
 
-    JsonCall(String name, CallQuery.Prepared prepared, ShardClient preparer, long startNanos) {
+    JsonCall(String name, Bytes json, CallQuery.Prepared prepared, ShardClient preparer, long startNanos) {
         this.name = name;
+        this.json = json;
         this.prepared = prepared;
         this.preparer = preparer;
         this.startNanos = startNanos;
@@ -50,7 +54,20 @@ public final class JsonCall {
 
     /** Appends a command. */
     public CompletableFuture<AppendOutcome> append(ShardClient shard, WriteConcern concern) {
-        return shard.append(prepared.request(), concern, timeLeft()).thenApply(outcome -> advised(shard, outcome));
+        return shard.append(prepared.request(), concern, timeLeft())
+                .thenCompose(first -> FullForm.after(
+                        first,
+                        () -> TableService.catalog(shard).thenApply(this::fullForm),
+                        full -> shard.append(full, concern, timeLeft())))
+                .thenApply(outcome -> advised(shard, outcome));
+    }
+
+    private Optional<Bytes> fullForm(Catalog catalog) {
+        return catalog.commands().stream()
+                .filter(command -> command.name().equals(name))
+                .map(command -> CallJson.fullForm(command.request(), json, prepared.request()))
+                .filter(full -> !full.equals(prepared.request()))
+                .findAny();
     }
 
     /** The build has accepted the command, so a shard that finds it invalid is most likely at an earlier version. */

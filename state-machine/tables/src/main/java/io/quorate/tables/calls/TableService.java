@@ -56,7 +56,8 @@ public final class TableService {
 
         return first(0, shard -> ask(shard, query, Answers.PREPARATION, from)
                         .thenApply(preparation -> new Answer(shard, preparation)))
-                .thenApply(answer -> new JsonCall(name, prepared(answer.preparation()), answer.shard(), startNanos));
+                .thenApply(
+                        answer -> new JsonCall(name, json, prepared(answer.preparation()), answer.shard(), startNanos));
     }
 
     /** Returns the requests at the version of one of the shards. */

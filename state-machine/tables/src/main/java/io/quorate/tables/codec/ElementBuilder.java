@@ -185,6 +185,7 @@ final class ElementBuilder {
     private Element recordOf(JavaType type, int depth) {
         List<Element> components = new ArrayList<>();
         List<Shape.Field> known = new ArrayList<>();
+        List<Integer> versions = new ArrayList<>();
         int latest = 0;
         for (RecordComponent component : RecordAccess.componentsOf(type.raw())) {
             String where = type.raw().getSimpleName() + "." + component.getName();
@@ -198,13 +199,13 @@ final class ElementBuilder {
                 throw cannotStore(where, "it has no value in older records; make it an Optional");
             }
             latest = added;
+            versions.add(added);
             components.add(element);
             if (added <= version) {
                 known.add(new Shape.Field(component.getName(), element.shape));
             }
         }
-        boolean wasEmpty = memberNames(type.raw()).stream().allMatch(name -> since.applyAsInt(type.raw(), name) > 0);
-        return new RecordElement(type.raw(), new Shape.RecordOf(known), components, mode, wasEmpty);
+        return new RecordElement(type.raw(), new Shape.RecordOf(known), components, mode, versions);
     }
 
     private Element sealedOf(JavaType sealed, int depth) {

@@ -18,6 +18,8 @@ final class RecordElement extends Element.Nested {
         LENIENT
     }
 
+    private final Class<?> type;
+    private final List<Integer> since;
     private final RecordAccess access;
     private final Mode mode;
     private final List<Shape.Field> known;
@@ -30,9 +32,12 @@ final class RecordElement extends Element.Nested {
 
     private final boolean exact;
 
-    /** @param wasEmpty whether the record's first version had no field */
-    RecordElement(Class<?> type, Shape.RecordOf shape, List<Element> components, Mode mode, boolean wasEmpty) {
+    /** @param since the version that has added each component, or 0 */
+    RecordElement(Class<?> type, Shape.RecordOf shape, List<Element> components, Mode mode, List<Integer> since) {
         super(shape);
+        this.type = type;
+        this.since = List.copyOf(since);
+        boolean wasEmpty = !since.contains(0);
         // An older shard takes no field of such a record. What shards write must keep its bytes, so only clients leave
         // the first one out.
         this.required = mode == Mode.LENIENT && wasEmpty ? 0 : 1;
@@ -83,7 +88,7 @@ final class RecordElement extends Element.Nested {
     void writeFlat(TupleWriter out, Object value) {
         present(value);
         int count = known.size();
-        while (mode != Mode.KEY && count > required && isZero(value, count - 1)) {
+        while (mode != Mode.KEY && !out.keepsZeros && count > required && isZero(value, count - 1)) {
             count--;
         }
         for (int i = 0; i < count; i++) {
@@ -108,7 +113,13 @@ final class RecordElement extends Element.Nested {
         Object[] values = new Object[components.length];
         for (int i = 0; i < known.size(); i++) {
             try {
-                values[i] = mode == Mode.KEY || in.hasNext() ? components[i].read(in) : components[i].absent();
+                boolean given = mode == Mode.KEY || in.hasNext();
+                values[i] = given ? components[i].read(in) : components[i].absent();
+                if (in.observer != null && !given) {
+                    in.observer.omitted(known.get(i).name(), since.get(i));
+                } else if (in.observer != null && !components[i].isZero(values[i])) {
+                    in.observer.filled(type, known.get(i).name());
+                }
             } catch (CodecException e) {
                 throw e.in(known.get(i).name());
             }

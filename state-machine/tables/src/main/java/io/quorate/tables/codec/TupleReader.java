@@ -16,8 +16,17 @@ public final class TupleReader {
     private int position;
     private int depth;
 
+    /** Null unless there is one, because each field of each row asks. */
+    FieldObserver observer;
+
     public TupleReader(Bytes input) {
         this.input = input;
+    }
+
+    /** Sets the observer of the records that are read from now on, and returns this. */
+    public TupleReader observe(FieldObserver fields) {
+        observer = fields;
+        return this;
     }
 
     /** Whether the current tuple, which may be a nested one, has another element. */

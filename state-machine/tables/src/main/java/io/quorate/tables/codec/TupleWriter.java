@@ -16,6 +16,7 @@ public final class TupleWriter {
     private byte[] buffer;
     private int length;
     private int depth;
+    boolean keepsZeros;
 
     public TupleWriter() {
         this(SPARE_BYTES);
@@ -31,6 +32,12 @@ public final class TupleWriter {
         prefix.copyTo(end, 0);
         end[prefix.length()] = (byte) TypeCode.ESCAPE;
         return Bytes.wrap(end);
+    }
+
+    /** Makes records write their trailing zeros too, and returns this. */
+    public TupleWriter keepingZeros() {
+        keepsZeros = true;
+        return this;
     }
 
     /** Appends a null. */

@@ -2,6 +2,7 @@ package io.quorate.tables.rows;
 
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Shape;
+import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
 import java.nio.ByteBuffer;
@@ -23,6 +24,22 @@ public final class CallJson {
     public static Bytes request(Shape shape, Bytes json) {
         TupleWriter out = new TupleWriter();
         JsonToTuple.request((Shape.RecordOf) shape, text(json)).forEach(out::raw);
+        return out.toBytes();
+    }
+
+    /**
+     * Returns a command with each field that its JSON gives, even if that is empty or zero.
+     *
+     * @param command as a replica has encoded it. Its name and routing key are kept, because a constructor may have changed that key
+     */
+    public static Bytes fullForm(Shape shape, Bytes json, Bytes command) {
+        TupleReader in = new TupleReader(command);
+        in.skip();
+        in.skip();
+        TupleWriter out = new TupleWriter().raw(command.slice(0, in.position()));
+        JsonToTuple.requestAsGiven((Shape.RecordOf) shape, text(json)).stream()
+                .skip(1)
+                .forEach(out::raw);
         return out.toBytes();
     }
 

@@ -50,6 +50,9 @@ final class JsonToTuple {
     private final JsonParser json;
     private final TupleWriter out = new TupleWriter();
 
+    /** Whether each record ends with the last field that the JSON gives, even if that is zero. */
+    private boolean asGiven;
+
     private JsonToTuple(JsonParser json) {
         this.json = json;
     }
@@ -62,6 +65,14 @@ final class JsonToTuple {
     /** The same for a request, which may have several lines. */
     static List<Bytes> request(Shape.RecordOf shape, String text) {
         return parse(text, false, converter -> converter.fields(shape));
+    }
+
+    /** The same, but each record ends with the last field that the JSON gives. */
+    static List<Bytes> requestAsGiven(Shape.RecordOf shape, String text) {
+        return parse(text, false, converter -> {
+            converter.asGiven = true;
+            return converter.fields(shape);
+        });
     }
 
     /** The element for a field of a key, as an operator types it: a scalar or a constant without quotes, and anything else as JSON. */
@@ -131,18 +142,21 @@ final class JsonToTuple {
                 throw e.in(field.name());
             }
         }
+        int given = 0;
         for (int i = 0; i < elements.length; i++) {
             if (elements[i] == null) {
                 elements[i] = omitted(record.fields().get(i));
+            } else {
+                given = i + 1;
             }
         }
-        return List.of(elements);
+        return List.of(elements).subList(0, asGiven ? given : elements.length);
     }
 
     /** A row that fitted a command when it was written must fit one again. */
-    private static List<Bytes> withoutTrailingZeros(Shape.RecordOf record, List<Bytes> elements) {
+    private List<Bytes> withoutTrailingZeros(Shape.RecordOf record, List<Bytes> elements) {
         int count = elements.size();
-        while (count > 1 && isZero(record.fields().get(count - 1).shape(), elements.get(count - 1))) {
+        while (!asGiven && count > 1 && isZero(record.fields().get(count - 1).shape(), elements.get(count - 1))) {
             count--;
         }
         return elements.subList(0, count);

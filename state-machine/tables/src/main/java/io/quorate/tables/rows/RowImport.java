@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -31,13 +32,15 @@ import java.util.stream.Stream;
 final class RowImport {
     private static final int WINDOW_ROWS = 2000;
     private static final int WINDOW_BYTES = 480 << 10;
+    private static final int MIN_PART_BYTES = 256;
 
     /** A window is sent again after each split that overtakes it. */
     private static final int MAX_ATTEMPTS = 5;
 
     private record Line(long number, Bytes routingKey, Bytes row) {}
 
-    private record Batch(List<Line> lines, CompletableFuture<AppendOutcome> outcome) {}
+    /** @param partBytes the size of the parts in which its only row was sent, and otherwise that of a window */
+    private record Batch(List<Line> lines, CompletableFuture<AppendOutcome> outcome, int partBytes) {}
 
     private record Stop(long line, Reason reason, String cause) {}
 
@@ -155,7 +158,7 @@ final class RowImport {
                             table.name(), batch.stream().map(Line::row).toList())
                     .encode();
             batches.add(new Batch(
-                    batch, shards.append(batch.stream().map(Line::routingKey).toList(), command)));
+                    batch, shards.append(batch.stream().map(Line::routingKey).toList(), command), WINDOW_BYTES));
         }
         return batches;
     }
@@ -194,6 +197,24 @@ final class RowImport {
         return misrouted;
     }
 
+    /** Sends a row that exceeds a command. The batch has the outcome of its last part, or of the first that has failed. */
+    private Batch sendInParts(Line line, int partBytes) {
+        Bytes row = line.row();
+        UUID id = Reserved.InsertPart.idOf(row);
+        for (int from = 0; ; from += partBytes) {
+            boolean last = row.length() - from <= partBytes;
+            Bytes part = row.slice(from, last ? row.length() - from : partBytes);
+            CompletableFuture<AppendOutcome> outcome = shards.append(
+                    List.of(line.routingKey()),
+                    new Reserved.InsertPart(table.name(), id, from / partBytes, part, last).encode());
+            if (last
+                    || !(outcome.join() instanceof AppendOutcome.Committed done)
+                    || done.result().refused()) {
+                return new Batch(List.of(line), outcome, partBytes);
+            }
+        }
+    }
+
     /** Counts the outcome of a batch, and returns the lines that belong to another shard. */
     private List<Line> settle(Batch batch) {
         AppendOutcome outcome = batch.outcome().join();
@@ -219,6 +240,8 @@ final class RowImport {
                 return lines;
             } else if (rejected.reason() == RejectReason.TOO_LARGE && lines.size() > 1) {
                 return settleInHalves(lines);
+            } else if (rejected.reason() == RejectReason.TOO_LARGE && batch.partBytes() > MIN_PART_BYTES) {
+                return settle(sendInParts(lines.get(0), batch.partBytes() / 2));
             }
             cause = rejected.message() + " [" + rejected.reason() + "]";
         } else {

@@ -1,6 +1,7 @@
 package io.quorate.tables.wire;
 
 import io.quorate.statemachine.app.Inspectable.MessageCounts;
+import io.quorate.statemachine.route.NodeCommands;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
@@ -20,9 +21,8 @@ import java.util.UUID;
  * which a node of 0.7 rejects as malformed. A field named {@code keys} holds {@linkplain io.quorate.statemachine.route.MessageSender#decodeKeys encoded keys}.
  */
 public final class Messages {
-    /** The first bytes of each request. */
-    public static final Bytes START =
-            new TupleWriter().raw(Reserved.MARK).string("Messages").toBytes();
+    /** The first bytes of each request. A command that has them needs a node or an operator. */
+    public static final Bytes START = NodeCommands.START;
 
     private static final TupleCodec<Request> CODEC = Codecs.NEWEST.of(Request.class);
 

@@ -5,9 +5,11 @@ import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.VersionSupport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * A request that every table application answers by itself. It is the byte {@code 0xfe}, with which no tuple begins, and then a tuple of the
@@ -40,6 +42,19 @@ public sealed interface Reserved {
 
     /** A command that inserts the rows whose keys are absent, and runs no handler. It is answered with {@link Inserted}. */
     record Insert(String table, List<Bytes> rows) implements Reserved {}
+
+    /**
+     * A command with one part of a row that is too large for an {@link Insert}. The last part inserts the row. It needs feature level 13, and
+     * is answered with {@link Inserted}.
+     *
+     * @param row {@link #idOf} the whole row
+     * @param position counts the parts from 0
+     */
+    record InsertPart(String table, UUID row, int position, Bytes part, boolean last) implements Reserved {
+        public static UUID idOf(Bytes row) {
+            return UUID.nameUUIDFromBytes(row.toArray());
+        }
+    }
 
     /**
      * A query for the pending events that the shard owns, which is answered with a {@link RawPage}. An event's key is a tuple of its routing
@@ -95,6 +110,12 @@ public sealed interface Reserved {
 
     /** @throws IllegalArgumentException if the bytes after the {@link #MARK} are malformed */
     static Reserved decode(Bytes request) {
-        return ReservedCodec.INSTANCE.decode(request.slice(1, request.length() - 1));
+        return decode(request, VersionSupport.SERVICES);
+    }
+
+    /** Refuses what a feature level does not have, in the words of the release that ends with that level. */
+    static Reserved decode(Bytes request, int featureLevel) {
+        return (featureLevel < VersionSupport.SERVICES ? ReservedCodec.BEFORE_SERVICES : ReservedCodec.INSTANCE)
+                .decode(request.slice(1, request.length() - 1));
     }
 }

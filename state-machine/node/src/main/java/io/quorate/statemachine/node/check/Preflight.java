@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node.check;
 
+import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.identity.NodeDirectory;
@@ -9,7 +10,11 @@ import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.raft.TlsManagers;
 import io.quorate.statemachine.rocksdb.NativeLibrary;
+import io.quorate.statemachine.rocksdb.RocksDbMemory;
+import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.shard.lifecycle.ShardFiles;
+import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardDescriptor;
@@ -171,7 +176,7 @@ public final class Preflight {
         }
     }
 
-    /** Checks that this build can read the description of each stored shard, and has its application. */
+    /** Checks that this build can read the description of each stored shard, and has an application that fits its last checkpoint. */
     public void storedShards(Path dataDirectory, ApplicationCatalog applications) {
         try {
             for (ShardDescriptor shard : ShardFiles.toOpen(dataDirectory)) {
@@ -180,12 +185,29 @@ public final class Preflight {
                             "applications",
                             "the stored shard " + shard.shard() + " needs the application '" + shard.application()
                                     + "', but this node has only " + applications.names());
+                } else if (applications.create(shard.application()) instanceof Inspectable application) {
+                    ShardFiles.newestCheckpoint(dataDirectory, shard)
+                            .ifPresent(checkpoint -> storedState(shard, application, checkpoint));
                 }
             }
         } catch (NoSuchFileException e) {
             warn("the stored shards were not checked, because " + e.getFile() + " has just been removed");
         } catch (IOException | CorruptFormatException e) {
             refuse("dataDirectory", NodeProblems.describe(e));
+        }
+    }
+
+    private void storedState(ShardDescriptor shard, Inspectable application, Path checkpoint) {
+        if (Files.notExists(checkpoint.resolve("CURRENT"))) { // A witness has no store.
+            return;
+        }
+        try (RocksDbStateStoreFactory stores = new RocksDbStateStoreFactory(RocksDbMemory.local());
+                StateStore store = stores.openToRead(checkpoint)) {
+            application
+                    .incompatibility(store.view(Keyspace.USER))
+                    .ifPresent(why -> refuse("applications", "shard " + shard.shard() + " would halt: " + why));
+        } catch (StateStoreException e) {
+            warn("the state of shard " + shard.shard() + " was not checked: " + NodeProblems.describe(e));
         }
     }
 

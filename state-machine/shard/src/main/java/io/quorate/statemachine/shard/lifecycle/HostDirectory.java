@@ -118,9 +118,14 @@ final class HostDirectory {
     }
 
     Path checkpointsOf(ShardDescriptor shard) {
+        return checkpointsOf(root, shard);
+    }
+
+    static Path checkpointsOf(Path root, ShardDescriptor shard) {
+        String group = shard.groupId().toString();
         return shard.consensus().equals(Consensus.RAFT)
-                ? raft.resolve(shard.groupId().toString()).resolve("sm")
-                : checkpoints(shard.groupId());
+                ? root.resolve("raft").resolve(group).resolve("sm")
+                : root.resolve("checkpoints").resolve(group);
     }
 
     /** Corrects the engine of a shard whose description is lost everywhere. A recovery has recorded it as a Raft shard. */

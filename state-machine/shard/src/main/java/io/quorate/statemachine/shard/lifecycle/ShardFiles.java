@@ -1,10 +1,13 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.StateCheckpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Reads the shard files of a data directory without its lock. A running node replaces them atomically, so each is read whole. */
 public final class ShardFiles {
@@ -24,5 +27,12 @@ public final class ShardFiles {
                 .filter(file -> file.state() == ShardFile.State.OPEN)
                 .map(ShardFile::descriptor)
                 .toList();
+    }
+
+    /** Returns the checkpoint from which a start would open a shard. A running node may delete it at any time. */
+    public static Optional<Path> newestCheckpoint(Path dataDirectory, ShardDescriptor shard) throws IOException {
+        return new CheckpointStorage(HostDirectory.checkpointsOf(HostDirectory.locate(dataDirectory), shard))
+                .newest()
+                .map(StateCheckpoint::directory);
     }
 }

@@ -126,6 +126,7 @@ public final class AppliedState {
     private final StateReader reader;
 
     private ReplicaStateMachine replica;
+    private volatile Optional<RuntimeException> incompatibility = Optional.empty();
 
     /** @param live directory for the running state; rebuilt at every opening */
     public AppliedState(
@@ -494,6 +495,9 @@ public final class AppliedState {
             }
             reader.copying(replica.standing().copying());
             reader.skippedUpTo(replica.lastSkipped());
+            incompatibility = isWitness() || replica.standing().copying()
+                    ? Optional.empty()
+                    : StateInspector.incompatibility(application, store);
             unusable(); // before anybody reads
         } finally {
             use.endReplacing();
@@ -521,7 +525,7 @@ public final class AppliedState {
         if (why.isEmpty() && store instanceof OwnStateStore own) {
             why = own.unopened();
         }
-        why = why.or(outcomes::difference);
+        why = why.or(outcomes::difference).or(() -> incompatibility);
         reader.refuseBecause(why.map(Throwable::getMessage));
         return why;
     }

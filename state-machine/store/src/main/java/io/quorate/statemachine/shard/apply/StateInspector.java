@@ -1,11 +1,15 @@
 package io.quorate.statemachine.shard.apply;
 
+import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.app.Inspectable.Backlog;
 import io.quorate.statemachine.app.Inspectable.MessageCounts;
 import io.quorate.statemachine.app.Inspectable.Report;
+import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.wal.log.UnsupportedVersionException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -32,6 +36,18 @@ final class StateInspector {
     StateInspector(Inspectable application, QuerySnapshots snapshots) {
         this.application = application;
         this.snapshots = snapshots;
+    }
+
+    /** Returns why a build cannot work with a state that has just been opened. */
+    static Optional<RuntimeException> incompatibility(Application application, StateStore store) {
+        try {
+            return application instanceof Inspectable inspectable
+                    ? inspectable.incompatibility(store.view(Keyspace.USER)).map(UnsupportedVersionException::new)
+                    : Optional.empty();
+        } catch (StateStoreException e) { // The store reports its damage, and the replica is then repaired.
+            log.debug("the application's state cannot be inspected", e);
+            return Optional.empty();
+        }
     }
 
     /** The caller has begun a use of the store. */
