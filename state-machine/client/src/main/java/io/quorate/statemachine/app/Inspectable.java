@@ -1,6 +1,7 @@
 package io.quorate.statemachine.app;
 
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
@@ -57,6 +58,9 @@ public interface Inspectable {
                 ? (key, value) -> inspectable.isWording(key) ? Bytes.EMPTY : value
                 : (key, value) -> value;
     }
+
+    /** Is called in place of {@code apply} for an entry that an operator has skipped, from feature level 13 on. It runs no handler. */
+    default void skipped(LogEntry entry, StateTransaction transaction) {}
 
     /** Reads a bounded part of the state, under the rules of {@link Application#query}. */
     Report inspect(StateView view);

@@ -1,12 +1,10 @@
 package io.quorate.statemachine.route;
 
-import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
-import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.OwnedKeys;
 import java.util.HexFormat;
@@ -85,9 +83,6 @@ public interface MessageSender {
         /** Returns the names of the requests of which the shard keeps refused messages, the most frequent first. */
         List<String> refusedRequests();
     }
-
-    /** Is called in place of {@code apply} for an entry that an operator has skipped, from feature level 13 on. It runs no handler. */
-    void skipped(LogEntry entry, StateTransaction transaction);
 
     Courier courier(ShardId sender, Network network);
 

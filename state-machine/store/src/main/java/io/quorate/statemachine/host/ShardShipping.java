@@ -5,7 +5,6 @@ import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.replica.StoredTimers;
-import io.quorate.statemachine.route.MessageSender;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.LogEntry;
@@ -158,11 +157,6 @@ public interface ShardShipping {
 
     /** Returns the application if this replica is the ready leader of a primary. */
     default Optional<Application> leadingApplication() {
-        return Optional.empty();
-    }
-
-    /** Returns the application of any replica, if it can send messages. */
-    default Optional<MessageSender> messageSender() {
         return Optional.empty();
     }
 

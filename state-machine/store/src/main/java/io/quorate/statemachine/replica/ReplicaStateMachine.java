@@ -6,7 +6,6 @@ import io.quorate.statemachine.replica.outcome.BatchOutcome;
 import io.quorate.statemachine.replica.outcome.OutcomeChain;
 import io.quorate.statemachine.replica.outcome.OutcomeCheck;
 import io.quorate.statemachine.replica.outcome.OutcomeDiffersException;
-import io.quorate.statemachine.route.MessageSender;
 import io.quorate.statemachine.store.BatchTransaction;
 import io.quorate.statemachine.store.BoundedBatch;
 import io.quorate.statemachine.store.Keyspace;
@@ -626,9 +625,10 @@ public final class ReplicaStateMachine {
         if (skips(entry)) {
             entryOutcomes.hadNoEffect(entry.lsn());
             recentOutcomes.hadNoEffect(entry.lsn());
-            if (application instanceof MessageSender sender && versions().featureLevel() >= VersionSupport.SERVICES) {
+            if (application instanceof Inspectable inspectable
+                    && versions().featureLevel() >= VersionSupport.SERVICES) {
                 transaction.savepoint();
-                sender.skipped(entry, transaction);
+                inspectable.skipped(entry, transaction);
             }
             return ApplyResult.SKIPPED;
         }

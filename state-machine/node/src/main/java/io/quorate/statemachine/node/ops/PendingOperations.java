@@ -76,7 +76,9 @@ final class PendingOperations {
 
     private static Optional<MessageSender.Queue> queueOf(HostedShard replica, Duration timeout) {
         return replica.shipping()
-                .messageSender()
+                .application()
+                .filter(MessageSender.class::isInstance)
+                .map(MessageSender.class::cast)
                 .map(sender -> sender.queue(query -> {
                     try {
                         return replica.query(query, ReadConsistency.EVENTUAL, timeout)

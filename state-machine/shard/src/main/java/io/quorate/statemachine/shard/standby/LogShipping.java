@@ -9,7 +9,6 @@ import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.replica.NamedKeys;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredTimers;
-import io.quorate.statemachine.route.MessageSender;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.health.ShardMetrics;
@@ -430,11 +429,6 @@ public final class LogShipping implements ShardShipping {
     @Override
     public Optional<Application> leadingApplication() {
         return migration().map(leads -> state.application());
-    }
-
-    @Override
-    public Optional<MessageSender> messageSender() {
-        return state.application() instanceof MessageSender sender ? Optional.of(sender) : Optional.empty();
     }
 
     @Override
