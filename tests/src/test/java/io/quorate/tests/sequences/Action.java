@@ -40,7 +40,10 @@ record Action(
                         HandOverActions.ALL,
                         StateActions.ALL,
                         TableActions.ALL,
-                        BackupActions.ALL)
+                        BackupActions.ALL,
+                        BankActions.ALL,
+                        BankBackupActions.ALL,
+                        BankStandbyActions.ALL)
                 .flatMap(List::stream)
                 .toList();
     }

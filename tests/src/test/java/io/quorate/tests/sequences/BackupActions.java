@@ -37,7 +37,10 @@ final class BackupActions {
                     Feature.BACKUP,
                     4,
                     BackupActions::whenWhole,
-                    (world, step) -> backUp(world, NodeMain.SCHEDULED + "/backup", BackupActions::schedule)),
+                    (world, step) -> backUp(
+                            world,
+                            NodeMain.SCHEDULED + "/backup",
+                            (same, place) -> schedule(world, world.main, place))),
             new Action(
                     "restore-backup",
                     Feature.BACKUP,
@@ -98,15 +101,15 @@ final class BackupActions {
     }
 
     /** The first run begins at once, and the next after the sequence has ended. The operator removes a schedule whose run fails. */
-    private static boolean schedule(World world, Path place) {
-        boolean complete = world.run(world.main, "backup schedule %s --every 24h --keep 2", place)
+    static boolean schedule(World world, Site site, Path place) {
+        boolean complete = world.run(site, "backup schedule %s --every 24h --keep 2", place)
                         .ok()
-                && Waiting.until(Waiting.LIMIT, () -> world.run(world.main, "backup schedule --json")
+                && Waiting.until(Waiting.LIMIT, () -> world.run(site, "backup schedule --json")
                         .json()
                         .at("/schedule/lastComplete")
                         .isTextual());
         if (!complete) {
-            world.run(world.main, "backup schedule --remove");
+            world.run(site, "backup schedule --remove");
         }
         return complete;
     }
@@ -121,7 +124,7 @@ final class BackupActions {
     }
 
     /** A shard that is restored only in part, or is fenced, is left to the findings. */
-    private static boolean isDone(Reply restore) {
+    static boolean isDone(Reply restore) {
         return restore.ok() || restore.code() == ExitCode.PARTLY.status();
     }
 

@@ -373,6 +373,7 @@ final class ClusterActions {
                     .filter(shard -> affected.contains(shard.name))
                     .forEach(shard -> shard.unread = Optional.empty());
             site.forgetUnkeptVoters(replies.get(0));
+            world.bank.ifPresent(bank -> bank.wentBack = true);
         }
     }
 

@@ -56,7 +56,9 @@ enum Feature {
             20,
             "create-tables? import / upgrade import?",
             "create-tables? import upgrade / import?",
-            "create-tables? import / deploy import?");
+            "create-tables? import / deploy import?"),
+    /** Has seeds of its own; see {@link BankGenerator}. */
+    BANK(0);
 
     private final int percentOfSeeds;
     private final List<String> scripts;
@@ -70,16 +72,18 @@ enum Feature {
         return scripts;
     }
 
-    /** Returns all but {@link #BASIC}, which every seed has. */
+    /** Returns all but {@link #BASIC}, which every seed has, and {@link #BANK}. */
     static List<Feature> optional() {
-        return Stream.of(values()).filter(feature -> feature != BASIC).toList();
+        return Stream.of(values())
+                .filter(feature -> feature != BASIC && feature != BANK)
+                .toList();
     }
 
     static Set<Feature> draw(RandomGenerator random) {
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         while (features.size() < 3) {
             Stream.of(values())
-                    .filter(feature -> random.nextInt(100) < feature.percentOfSeeds)
+                    .filter(feature -> feature != BANK && random.nextInt(100) < feature.percentOfSeeds)
                     .forEach(features::add);
             if (!features.contains(STANDBY)) {
                 features.remove(ARBITER);

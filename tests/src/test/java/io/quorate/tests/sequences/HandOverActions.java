@@ -74,7 +74,7 @@ final class HandOverActions {
         return state.equals("done") || !state.equals("aborted") && finish(world, site, command);
     }
 
-    private static String stateOf(World world, Site site, String operation) {
+    static String stateOf(World world, Site site, String operation) {
         return world.run(site, "operations show %s --json", operation)
                 .json()
                 .path("state")
@@ -90,7 +90,7 @@ final class HandOverActions {
     }
 
     /** Returns whether the command finished. The operator aborts one that fails, and repeats it if it is too late for that. */
-    private static boolean finish(World world, Site site, String command) {
+    static boolean finish(World world, Site site, String command) {
         Reply reply = world.run(site, "%s --yes", command);
         if (reply.ok() || !reply.mayHaveChanged()) {
             return reply.ok();

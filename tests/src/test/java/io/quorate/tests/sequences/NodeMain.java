@@ -59,7 +59,8 @@ public final class NodeMain {
             Supplier<Application> tables)
             throws IOException {
         NodeBuilder node = QuorateNode.builder(name, address, directory)
-                .applications(ApplicationCatalog.of(List.of(KvApplication::new, OwnKeys::new, tables)))
+                .applications(
+                        ApplicationCatalog.of(List.of(KvApplication::new, OwnKeys::new, BankApplication::new, tables)))
                 .memory(RocksDbMemory.local())
                 .rowCache(RowCaching.VERIFY)
                 .archivePlaces(List.of("/"))

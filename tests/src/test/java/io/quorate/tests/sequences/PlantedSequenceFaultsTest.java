@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 class PlantedSequenceFaultsTest {
     private static final String ONE_NODE = "init 1 1; create s raft a1; status";
     private static final String TWO_NODES = "init 2 2; create s raft a1,a2";
+    private static final String BANK = "init 1 1; bank raft a1 a1; bank-backup";
 
     /** @param symptom a part of the violation's message, which tells the checks of one rule apart */
     private record Planted(Rule rule, String symptom, String steps, Consumer<World> fault) {}
@@ -82,7 +83,16 @@ class PlantedSequenceFaultsTest {
                     world -> world.run(
                             world.main,
                             "app append s %s --encoding hex",
-                            HexFormat.of().formatHex(TableKeys.LOSE_INDEX.toArray()))));
+                            HexFormat.of().formatHex(TableKeys.LOSE_INDEX.toArray()))),
+            new Planted(
+                    Rule.MESSAGES_ADD_UP,
+                    "do not explain",
+                    BANK + "; bank-restore high",
+                    world -> world.run(world.main, "tables lost %s --discard --yes", Bank.ROUTE)),
+            new Planted(Rule.MESSAGES_ADD_UP, "no step was a cause", BANK, world -> {
+                BankBackupActions.restore(world, world.bank.orElseThrow(), "high");
+                world.bank.orElseThrow().wentBack = false;
+            }));
 
     @Test
     void eachCheckFindsItsPlantedFault() {

@@ -15,5 +15,7 @@ enum Rule {
     /** A version that a client has read never comes to stand for another write to that shard. */
     VERSIONS_ARE_UNIQUE,
     /** An index that can be read has each row of its table once, and no other. */
-    INDEXES_AGREE
+    INDEXES_AGREE,
+    /** Each message between shards is applied once, or is named in a possible loss that has a cause. A whole backup loses none. */
+    MESSAGES_ADD_UP
 }

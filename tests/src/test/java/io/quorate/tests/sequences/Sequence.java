@@ -47,6 +47,17 @@ final class Sequence {
                 .orElseGet(() -> drawn(seed, actions));
     }
 
+    /** Opens a bank, and draws that many further steps. */
+    static Result generateBank(long seed, int actions) {
+        BankGenerator generator = new BankGenerator(seed);
+        return run("bank" + seed, sequence -> {
+            generator.opening().forEach(sequence::perform);
+            for (int step = 0; step < actions; step++) {
+                sequence.perform(generator.next(sequence.world));
+            }
+        });
+    }
+
     private static Result scripted(long seed, ScriptedGenerator generator) {
         return run("seed" + seed, sequence -> Stream.generate(() -> generator.next(sequence.world))
                 .takeWhile(Optional::isPresent)
@@ -87,11 +98,15 @@ final class Sequence {
             body.accept(sequence);
             world.trace("END: start all nodes, repair and check");
             world.ledger.nextStep();
+            world.bank.ifPresent(Bank::pause);
             new Runbook(world).repairAndCheck();
+            world.bank.ifPresent(bank -> BankChecks.check(world, bank));
         } catch (RuntimeException | AssertionError e) {
             failure = Optional.of(e);
         }
-        return new Result(name, sequence.steps, sequence.succeeded, world.ledger.acknowledgedCount(), failure);
+        int acknowledged = world.ledger.acknowledgedCount()
+                + world.bank.map(Bank::acknowledgedTransfers).orElse(0);
+        return new Result(name, sequence.steps, sequence.succeeded, acknowledged, failure);
     }
 
     private void perform(OperatorStep step) {
@@ -99,6 +114,7 @@ final class Sequence {
         world.trace("STEP " + steps.size() + ": " + step);
         world.ledger.nextStep();
         world.justStarted.clear();
+        world.bank.filter(Bank::serves).ifPresent(Bank::trade);
         int failedBefore = world.failedCommands();
         Action.named(step.action()).effect().accept(world, step);
         if (world.failedCommands() == failedBefore) {
@@ -109,5 +125,6 @@ final class Sequence {
         world.machines().forEach(Machine::noteKeys);
         FencingChecks.check(world);
         VersionChecks.check(world);
+        BankChecks.checkIfServing(world);
     }
 }

@@ -252,6 +252,42 @@ class SequenceScenariosTest {
                 "init 2 2; create-tables s raft a1,a2; import s; deploy a1 killed; deploy a2 stopped; deploy a2 killed");
     }
 
+    @Test
+    void backupsOfABusyBankAddUp() {
+        check(
+                "bank-backups",
+                "init 1 1; bank raft a1 a1; bank-backup; bank-backup scheduled; bank-backup split low; bank-backup");
+    }
+
+    @Test
+    void aBankNamesWhatTheRestoreOfOneShardHasUndone() {
+        check(
+                "bank-restores",
+                "init 1 1; bank paxos a1 a1; bank-backup; bank-split low; bank-restore high; bank-rewind low1; bank-split high; bank-backup");
+    }
+
+    @Test
+    void aBankIsPromotedWithALaggingStandbyAtEachSite() {
+        check(
+                "bank-promotions",
+                "init 1 1; bank raft a1 a1; bank-standbys; bank-promote high; bank-switchover; bank-promote low");
+    }
+
+    @Test
+    @Tag("faults")
+    void aBankAddsUpThroughKillsAndTheRecoveryOfOneShard() {
+        check(
+                "bank-recovery",
+                "init 4 3; bank raft a1 a2,a3,a4; bank-kill high; bank-backup kill high; bank-recover high a2");
+    }
+
+    @Test
+    void noChangeOfRoutesDivertsABanksMessages() {
+        check(
+                "bank-routes",
+                "init 1 1; bank raft a1 a1; bank-reroute alias; bank-reroute second; bank-reroute move; bank-reroute replace; bank-reroute delete");
+    }
+
     private static void check(String name, String text) {
         List<OperatorStep> steps = OperatorStep.parseAll(text);
 

@@ -138,9 +138,13 @@ final class StandbyActions {
     }
 
     static long lsn(Site site, Shard shard) {
+        return lsn(site, shard.name);
+    }
+
+    static long lsn(Site site, String shard) {
         site.refresh();
-        return site.leader(shard.name)
-                .flatMap(leader -> leader.replica(shard.name))
+        return site.leader(shard)
+                .flatMap(leader -> leader.replica(shard))
                 .map(SeenReplica::lsn)
                 .orElse(-1L);
     }

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -40,6 +41,9 @@ final class World implements AutoCloseable {
 
     /** The names of all striped files that were ever written. */
     final Set<String> fileNames = new HashSet<>();
+
+    /** Its shards are not among {@link #shards}, because the writers' keys do not go to them. */
+    Optional<Bank> bank = Optional.empty();
 
     private final Path directory = Disk.scratch();
     private final Map<String, Shard> shards = new TreeMap<>();
@@ -231,6 +235,7 @@ final class World implements AutoCloseable {
     @Override
     public void close() {
         try (trace) {
+            bank.ifPresent(Bank::close);
             killer.close();
             writers.close();
             machines().forEach(Machine::stop);

@@ -32,16 +32,22 @@ record PatchedTestRun(String module, String className) {
 
     /** Returns what the method threw, or an empty string if it passed. */
     String failureOf(String method, Patch bug, Path directory) throws IOException, InterruptedException {
+        return failureOf(method, List.of(bug), directory);
+    }
+
+    /** The same for a bug that takes several patches. */
+    String failureOf(String method, List<Patch> bug, Path directory) throws IOException, InterruptedException {
         String classPath = System.getProperty("java.class.path");
         Path sources = Path.of("..", module, "src/test/java");
         Path test = sources.resolve(className.replace('.', '/') + ".java");
         PatchedBuild.compile(
-                List.of(bug), List.of("-cp", classPath, "-sourcepath", sources.toString(), test.toString()), directory);
+                bug, List.of("-cp", classPath, "-sourcepath", sources.toString(), test.toString()), directory);
         Path log = directory.resolve("output.log");
         Process run = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
+                        "-Dquorate.shrinkSeconds=0",
                         "-Djava.io.tmpdir=" + directory,
                         "-cp",
                         directory + File.pathSeparator + classPath,
