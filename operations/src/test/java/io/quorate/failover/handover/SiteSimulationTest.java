@@ -53,4 +53,10 @@ class SiteSimulationTest {
         new SiteSimulation(1373).run();
         new SiteSimulation(1381).run();
     }
+
+    /** In this seed, a half's standby lies beside that of the promoted shard which has fenced the halves. */
+    @Test
+    void theStandbyOfAWholeSuccessorIsNotTakenForAHalf() {
+        new SiteSimulation(593).run();
+    }
 }

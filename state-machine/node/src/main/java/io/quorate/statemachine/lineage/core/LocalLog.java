@@ -85,7 +85,25 @@ public record LocalLog(LineageState state, SiteView site) {
     public boolean seesHalfOf(ShardId shard) {
         List<Side> split = new Endings(state.family(shard))
                 .splits().stream().map(it -> it.stored().side()).toList();
-        return successorsOf(shard, split).anyMatch(half -> !half.member().standby() || half.hearsPrimary());
+        return successorsOf(shard, split)
+                .anyMatch(half -> !half.member().standby()
+                        || half.hearsPrimary()
+                                && !followsWhole(
+                                        state.family(shard),
+                                        split,
+                                        half.member().history()));
+    }
+
+    /** A standby that was promoted in place of a split shard continues that shard's history too, and so do its own standbys. */
+    private static boolean followsWhole(Family family, List<Side> split, LogHistory history) {
+        Endings endings = new Endings(family);
+        return !endings.isOfAnyHalf(history)
+                && family.promotions().stream()
+                        .filter(promotion -> Timelines.begins(history, promotion.history()))
+                        .anyMatch(promotion -> split.stream()
+                                .anyMatch(side ->
+                                        !side.cluster().equals(promotion.side().cluster())
+                                                && endings.isSuccessorOf(side, promotion.history())));
     }
 
     /** Returns what this node answers to a note for a shard name. An empty note is a question, and always gets the cluster's addresses. */
