@@ -40,7 +40,7 @@ final class Channels {
         return new TupleWriter().raw(LedgerKeys.CHANNELS).uuid(log).bytes(keys).toBytes();
     }
 
-    private static Channel of(StateView view, Peer receiver, Bytes keys) {
+    static Channel of(StateView view, Peer receiver, Bytes keys) {
         return view.get(key(receiver.log(), keys))
                 .map(Channel.CODEC::decode)
                 .orElse(new Channel(receiver, keys, List.of(), List.of()));

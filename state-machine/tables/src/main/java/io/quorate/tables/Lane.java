@@ -41,7 +41,7 @@ final class Lane {
             "it is being split, or its primary is in another cluster; all primaries of a route must be in one";
 
     /** Messages that the receiver has handled. {@code receiver} is empty if they were not counted. */
-    record Handled(Optional<Peer> receiver, Bytes keys, List<Id> ids) {}
+    record Handled(Optional<Peer> receiver, Bytes keys, List<Message> messages, long bytes) {}
 
     private record Sent(
             List<Message> messages,
@@ -207,7 +207,10 @@ final class Lane {
             handled.accept(new Handled(
                     batch.log().map(log -> new Peer(log, receiver.value(), lsn)),
                     keys,
-                    done.stream().map(Message::id).toList()));
+                    done,
+                    done.stream()
+                            .mapToLong(message -> message.request().length())
+                            .sum()));
             lastHandled = batch.log().map(any -> Channels.tallyOf(done.get(done.size() - 1), 0));
             pace.answered(done, nowMillis - batch.atMillis());
             after = done.get(done.size() - 1).id();

@@ -9,6 +9,7 @@ import io.quorate.tables.wire.Messages.Collected;
 import io.quorate.tables.wire.Messages.Confirmed;
 import io.quorate.tables.wire.Messages.Cursor;
 import io.quorate.tables.wire.Messages.Limits;
+import io.quorate.tables.wire.Messages.Message;
 import io.quorate.tables.wire.Messages.Settle;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
@@ -38,7 +39,7 @@ final class MessageCourier implements MessageSender.Courier {
     private static final int ALL_LANES_BYTES = 512 << 10;
     private static final int MAX_LANE_BYTES = 192 << 10;
     private static final int MIN_LANE_BYTES = 8 << 10;
-    /** No more messages are read while this many wait to be settled. */
+    /** No more messages are read while this many, or as many bytes as all lanes send at once, wait to be settled. */
     private static final int MAX_UNSETTLED = 8192;
 
     private static final Collected UNREAD = new Collected(false, false, false, 0, 0, Limits.NONE, List.of(), List.of());
@@ -129,9 +130,13 @@ final class MessageCourier implements MessageSender.Courier {
                 .toList();
     }
 
+    private boolean isBehindWithSettling() {
+        return handled.stream().mapToLong(batch -> batch.messages().size()).sum() >= MAX_UNSETTLED
+                || handled.stream().mapToLong(Lane.Handled::bytes).sum() >= ALL_LANES_BYTES;
+    }
+
     private long readDueMillis(long appliedLsn) {
-        if (reading.isPresent()
-                || handled.stream().mapToInt(batch -> batch.ids().size()).sum() >= MAX_UNSETTLED) {
+        if (reading.isPresent() || isBehindWithSettling()) {
             return Long.MAX_VALUE;
         }
         // A courier whose lanes cannot send must still learn of the first pending message, which may have to wait.
@@ -220,13 +225,16 @@ final class MessageCourier implements MessageSender.Courier {
         Settle command = new Settle(
                 batches.stream()
                         .filter(batch -> batch.receiver().isEmpty())
-                        .flatMap(batch -> batch.ids().stream())
+                        .flatMap(batch -> batch.messages().stream().map(Message::id))
                         .toList(),
                 limits.stalled(),
                 lanes.size() > 1,
                 batches.stream()
                         .flatMap(batch ->
-                                batch.receiver().map(peer -> new Confirmed(peer, batch.keys(), batch.ids())).stream())
+                                batch
+                                        .receiver()
+                                        .map(peer -> new Confirmed(peer, batch.keys(), batch.messages()))
+                                        .stream())
                         .toList(),
                 limits.blocked(),
                 isJammed(nowMillis));
@@ -239,7 +247,7 @@ final class MessageCourier implements MessageSender.Courier {
         settleFailure = Lane.failureOf(outcome).map(reason -> "delivered ones cannot be deleted: " + reason);
         if (settleFailure.isEmpty()) {
             List<Lane.Handled> settled = handled.subList(0, settle.batches());
-            settled.forEach(batch -> delivered += batch.ids().size());
+            settled.forEach(batch -> delivered += batch.messages().size());
             settled.clear();
             settledLimits = Optional.of(
                     new Limits(settle.command().stalled(), settle.command().blocked()));

@@ -3,6 +3,7 @@ package io.quorate.tables;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.messages.Ledger;
 import io.quorate.tables.messages.LedgerKeys;
 import io.quorate.tables.wire.Counts.Loss;
 import io.quorate.tables.wire.Counts.LossKind;
@@ -84,6 +85,39 @@ final class MessageLosses {
                         false));
     }
 
+    /** Records at a sender the messages that it has delivered, but has not sent. They join an earlier loss until that is reported. */
+    static void unsent(String receiver, List<Message> messages, LogEntry entry, StateTransaction transaction) {
+        Message first = messages.get(0);
+        Optional<Loss> open = Ledger.of(transaction).losses().stream()
+                .filter(loss -> !loss.reported()
+                        && loss.sender().isEmpty()
+                        && loss.receiver().equals(receiver))
+                .findFirst();
+        UUID id = open.map(Loss::id).orElseGet(() -> newId(first.origin(), Position.of(first), entry, transaction));
+        messages.forEach(message -> list(transaction, id, message));
+        long count = open.map(Loss::count).orElse(0L) + messages.size();
+        store(
+                transaction,
+                new Loss(
+                        id,
+                        LossKind.UNDONE,
+                        "",
+                        receiver,
+                        count,
+                        count,
+                        transaction.wallClockMillis(entry),
+                        open.map(Loss::fromMillis).orElse(first.sentMillis()),
+                        messages.get(messages.size() - 1).sentMillis(),
+                        Optional.empty(),
+                        false));
+    }
+
+    private static void list(StateTransaction transaction, UUID loss, Message message) {
+        transaction.put(
+                StoreKeys.join(messagesOf(loss), Position.CODEC.encode(Position.of(message))),
+                Message.CODEC.encode(message));
+    }
+
     /** Returns the loss after the step, unless it is gone. */
     static Optional<Loss> advance(AdvanceLoss command, StateTransaction transaction) {
         return transaction
@@ -106,11 +140,7 @@ final class MessageLosses {
                         && !Position.of(message).isAfter(search.upTo())
                         && transaction.owns(Handler.routingKeyOf(message.request())))
                 .toList();
-        for (Message message : found) {
-            transaction.put(
-                    StoreKeys.join(messagesOf(loss.id()), Position.CODEC.encode(Position.of(message))),
-                    Message.CODEC.encode(message));
-        }
+        found.forEach(message -> list(transaction, loss.id(), message));
         long listed = loss.listed() + found.size();
         long count = Math.max(loss.count(), listed);
         Optional<Search> rest = step.next().map(row -> new Search(search.origin(), search.after(), search.upTo(), row));

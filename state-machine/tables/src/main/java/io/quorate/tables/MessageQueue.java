@@ -8,7 +8,6 @@ import io.quorate.tables.messages.LedgerKeys;
 import io.quorate.tables.messages.QueueHead;
 import io.quorate.tables.wire.Counts.Load;
 import io.quorate.tables.wire.Counts.Position;
-import io.quorate.tables.wire.Messages.Confirmed;
 import io.quorate.tables.wire.Messages.Id;
 import io.quorate.tables.wire.Messages.Limits;
 import io.quorate.tables.wire.Messages.Message;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -39,6 +39,8 @@ final class MessageQueue {
     private static final Optional<Bytes> END = Optional.of(TupleWriter.endOf(PREFIX));
     private static final Bytes LIMITS =
             new TupleWriter().integer(0).string("stalled").toBytes();
+    private static final Bytes UNCOUNTED =
+            new TupleWriter().integer(0).string("uncounted").toBytes();
     private static final int PAGE_ROWS = 256;
     /** The type code of a string in a tuple. */
     private static final int STRING = 2;
@@ -62,8 +64,16 @@ final class MessageQueue {
         }
     }
 
-    private static void noteLast(StateTransaction transaction, UUID origin, Position last) {
-        transaction.put(LedgerKeys.of(LedgerKeys.ORIGINS, origin), Position.CODEC.encode(last));
+    /** Notes that an origin has sent its messages at least up to one. */
+    static void noteLast(StateTransaction transaction, UUID origin, Position last) {
+        Bytes key = LedgerKeys.of(LedgerKeys.ORIGINS, origin);
+        Position known = transaction.get(key).map(Position.CODEC::decode).orElse(Position.NONE);
+        transaction.put(key, Position.CODEC.encode(known.max(last)));
+    }
+
+    /** Returns the last message that was deleted for a receiver below feature level 13, since the sender has that level. */
+    static Id lastUncounted(StateView view) {
+        return view.get(UNCOUNTED).map(MessageQueue::idIn).orElse(Id.NONE);
     }
 
     static Limits limits(StateView view) {
@@ -141,16 +151,39 @@ final class MessageQueue {
                 .toBytes();
     }
 
+    /** A message that has left the queue, with the request that has sent it and the size of its row. */
+    record Taken(Message message, String sender, int bytes) {}
+
     static void settle(Settle settle, LogEntry entry, StateTransaction transaction) {
+        List<Taken> taken = new ArrayList<>();
+        Function<Id, Optional<Taken>> take = id -> transaction.get(key(id)).map(row -> {
+            transaction.delete(key(id));
+            taken.add(new Taken(
+                    message(id, row), row.at(0) == STRING ? new TupleReader(row).string() : "", row.length()));
+            return taken.get(taken.size() - 1);
+        });
+        settle.handled().forEach(take::apply);
+        if (isCounting(transaction) && !settle.handled().isEmpty()) {
+            Id last = settle.handled().stream().reduce(lastUncounted(transaction), Id::max);
+            transaction.put(
+                    UNCOUNTED,
+                    new TupleWriter()
+                            .integer(last.revision())
+                            .integer(last.position())
+                            .toBytes());
+        }
+        List<Bytes> undelivered = new ArrayList<>();
+        settle.confirmed().forEach(batch -> undelivered.addAll(Confirmation.apply(batch, take, entry, transaction)));
         Optional<QueueHead> stored = QueueHead.of(transaction);
-        if (stored.isEmpty()) {
+        if (stored.isEmpty() && settle.confirmed().isEmpty()) {
             return;
         }
-        QueueHead head = take(transaction, stored.get(), settle.handled(), new ArrayList<>());
-        for (Confirmed batch : settle.confirmed()) {
-            List<Message> taken = new ArrayList<>();
-            head = take(transaction, head, batch.ids(), taken);
-            Channels.confirm(batch, taken, entry, transaction);
+        Map<String, Load> freed = new LinkedHashMap<>();
+        taken.forEach(row -> freed.merge(
+                row.sender(), new Load(row.sender(), 1, row.bytes()), (sum, one) -> sum.plus(1, one.bytes())));
+        QueueHead head = stored.orElseGet(() -> current(entry, transaction, stored));
+        for (Load load : freed.values()) {
+            head = head.plus(load.request(), -load.messages(), -load.bytes(), Optional.empty());
         }
         store(
                 transaction,
@@ -159,25 +192,12 @@ final class MessageQueue {
         if (!limits.equals(limits(transaction))) {
             transaction.put(LIMITS, Limits.CODEC.encode(limits));
         }
-    }
-
-    /** Deletes those of some messages that are pending, and adds them to a list. */
-    private static QueueHead take(StateTransaction transaction, QueueHead head, List<Id> ids, List<Message> taken) {
-        Map<String, Load> freed = new LinkedHashMap<>();
-        for (Id id : ids) {
-            Bytes key = key(id);
-            transaction.get(key).ifPresent(row -> {
-                transaction.delete(key);
-                taken.add(message(id, row));
-                String sender = row.at(0) == STRING ? new TupleReader(row).string() : "";
-                freed.merge(sender, new Load(sender, 1, row.length()), (sum, one) -> sum.plus(1, one.bytes()));
-            });
+        for (int i = 0; i < undelivered.size(); i++) {
+            Id id = new Id(Revisions.of(entry, transaction), i);
+            // It needs a sender, because the rest of a replay may pass it too.
+            String name = new TupleReader(undelivered.get(i)).string();
+            add(entry, transaction, QueueHead.of(transaction), name, id, undelivered.get(i));
         }
-        QueueHead left = head;
-        for (Load load : freed.values()) {
-            left = left.plus(load.request(), -load.messages(), -load.bytes(), Optional.empty());
-        }
-        return left;
     }
 
     /**

@@ -48,6 +48,8 @@ final class MessageRequests {
             batch.messages().forEach(message -> Handler.routingKeyOf(message.request()));
         } else if (command instanceof Settle settle) {
             checkKeys(settle.stalled());
+            settle.confirmed()
+                    .forEach(batch -> batch.messages().forEach(message -> Handler.routingKeyOf(message.request())));
             checkKeys(settle.confirmed().stream().map(Confirmed::keys).toList());
             checkKeys(settle.blocked().stream().map(Blocked::keys).toList());
         } else if (command instanceof Rewind rewind) {

@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
  * (0, "import", row, position)                 a part of a large row, until its last one is imported
  * (0, "messages")                              the origin and the size of the {@link MessageQueue}
  * (0, "stalled")                               the receivers that take no messages, or none of some request
+ * (0, "uncounted")                             the last message for a receiver below feature level 13
  * (0, "holds")                                 the {@link MessageHolds} of backups
  * (0, "backfill", table)                       while a backfill runs: the key of the next row to compute
  * (0, "unready", index)                        while the index is built: the key of the next row to add

@@ -27,6 +27,9 @@ final class ForkableShard implements StateTransaction {
     /** What the test has noted in this history. */
     final List<String> notes = new ArrayList<>();
 
+    /** The commands and their times, if a test wants to replay them. */
+    Optional<List<Map.Entry<Bytes, Long>>> commands = Optional.empty();
+
     UUID log = OneLogNetwork.LOG;
     int level = VersionSupport.SERVICES;
     Predicate<Bytes> keys = key -> true;
@@ -73,6 +76,7 @@ final class ForkableShard implements StateTransaction {
     }
 
     AppendOutcome.Committed append(Bytes command, long nowMillis) {
+        commands.ifPresent(all -> all.add(Map.entry(command, nowMillis)));
         ApplyResult result = application.apply(next(command, nowMillis), this);
         if (result.refused()) {
             kept = 0;

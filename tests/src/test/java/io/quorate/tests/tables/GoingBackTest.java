@@ -32,9 +32,12 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One shard of a route goes back in time while messages flow. */
 class GoingBackTest {
@@ -51,17 +54,22 @@ class GoingBackTest {
     record Arrive(String to, String text) implements Call<Void> {}
 
     private static final Table<Key, Letter> LETTERS = Table.of("letters", Key.class, Letter.class);
-    private static final Schema SCHEMA = Schema.builder("post", Call.class)
-            .table(LETTERS)
-            .command(Post.class, (it, state) -> {
-                state.send(new Arrive(it.to(), it.text()));
-                return null;
-            })
-            .message(Arrive.class, (it, state) -> {
-                state.insert(LETTERS, new Letter(it.to(), state.revision(), it.text()));
-                return null;
-            })
-            .build();
+    private static final Schema SCHEMA = schema(List::of);
+
+    /** @param letters what a post sends */
+    private static Schema schema(Function<String, List<String>> letters) {
+        return Schema.builder("post", Call.class)
+                .table(LETTERS)
+                .command(Post.class, (it, state) -> {
+                    letters.apply(it.text()).forEach(text -> state.send(new Arrive(it.to(), text)));
+                    return null;
+                })
+                .message(Arrive.class, (it, state) -> {
+                    state.insert(LETTERS, new Letter(it.to(), state.revision(), it.text()));
+                    return null;
+                })
+                .build();
+    }
 
     private ForkableRoute route = new ForkableRoute(SCHEMA);
     private int posted;
@@ -215,6 +223,35 @@ class GoingBackTest {
 
         assertThat(listed()).hasSize(10);
         checkExact("after the image");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 5})
+    void aReplayByAnotherBuildListsWhatItHasNotSentAndDeliversWhatItHas(int dropped) {
+        route.shards.get(A).commands = Optional.of(new ArrayList<>());
+        IntStream.range(0, 3).forEach(i -> postAndDeliver(2));
+        List<String> old = received();
+        Function<String, List<String>> edited = text -> text.equals(old.get(dropped))
+                ? List.of()
+                : text.equals(old.get(3))
+                        ? List.of("changed")
+                        : text.equals(old.get(1)) ? List.of(text, "added") : List.of(text);
+        ForkableShard replayed = new ForkableShard(new TableApplication(schema(edited)));
+        route.shards
+                .get(A)
+                .commands
+                .orElseThrow()
+                .forEach(command -> replayed.append(command.getKey(), command.getValue()));
+        route.serve(A, replayed);
+        route.settle();
+
+        assertThat(listed()).containsExactlyInAnyOrder(old.get(dropped), old.get(3));
+        assertThat(received().subList(old.size(), received().size())).containsExactlyInAnyOrder("changed", "added");
+        assertThat(route.reported)
+                .singleElement()
+                .asString()
+                .contains("a has gone back to before it sent 2 messages that b");
+        assertThat(route.audit()).isEmpty();
     }
 
     @Test

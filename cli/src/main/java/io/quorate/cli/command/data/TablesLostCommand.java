@@ -113,7 +113,7 @@ final class TablesLostCommand extends TablesCommand.OnService {
         return new LossRow(
                 found.id(),
                 found.loss().kind().name().toLowerCase(Locale.ROOT),
-                found.loss().sender(),
+                found.sender(),
                 found.receiver(),
                 found.loss().count(),
                 found.loss().listed(),

@@ -42,6 +42,10 @@ public final class LostMessages {
             return MessageSender.lossId(loss.id());
         }
 
+        public String sender() {
+            return loss.sender().isEmpty() ? shards.get(0).value() : loss.sender();
+        }
+
         public String receiver() {
             return loss.receiver().isEmpty() ? shards.get(0).value() : loss.receiver();
         }

@@ -109,7 +109,7 @@ public final class Counts {
     /**
      * Messages that no delivery can mend, as the shard that found them stores it.
      *
-     * @param receiver empty if the shard found the loss in a batch, and so does not know its own name
+     * @param sender empty, as the receiver may be, if it is the shard that has found the loss while it applied an entry
      * @param count an upper bound if it is above {@code listed}
      * @param listed how many of them the shard can list
      * @param fromMillis the messages were sent from this time to {@code toMillis}
@@ -132,15 +132,16 @@ public final class Counts {
 
         /** @param finder the shard that stores the loss */
         public String summary(String finder) {
+            String from = sender.isEmpty() ? finder : sender;
             String to = receiver.isEmpty() ? finder : receiver;
             String messages = count + (count == 1 ? " message" : " messages");
             if (kind == LossKind.MISSING) {
                 String after = fromMillis == 0 ? "" : "after " + Instant.ofEpochMilli(fromMillis) + " and ";
-                return to + " has gone back and lost " + messages + " from " + sender
+                return to + " has gone back and lost " + messages + " from " + from
                         + ", which no longer keeps them; they were sent " + after + "up to "
                         + Instant.ofEpochMilli(toMillis);
             }
-            return sender + " has gone back to before it sent " + (listed < count ? "up to " : "") + messages + " that "
+            return from + " has gone back to before it sent " + (listed < count ? "up to " : "") + messages + " that "
                     + to + " has applied";
         }
 

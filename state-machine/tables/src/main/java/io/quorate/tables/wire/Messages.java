@@ -60,6 +60,10 @@ public final class Messages {
             return ORDER.compare(this, other);
         }
 
+        public Id max(Id other) {
+            return isAfter(other) ? this : other;
+        }
+
         public boolean isAfter(Id other) {
             return compareTo(other) > 0;
         }
@@ -119,8 +123,8 @@ public final class Messages {
             boolean jammed)
             implements Request {}
 
-    /** The messages of one batch that its receiver has handled. */
-    public record Confirmed(Peer receiver, Bytes keys, List<Id> ids) {}
+    /** The messages of one batch that its receiver has handled. They are logged whole, so that a replay by another build can tell what it has not sent. */
+    public record Confirmed(Peer receiver, Bytes keys, List<Message> messages) {}
 
     /** The receiver of some keys keeps too many refused messages of one request. */
     public record Blocked(Bytes keys, String request) {}
