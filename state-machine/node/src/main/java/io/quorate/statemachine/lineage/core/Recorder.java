@@ -175,10 +175,9 @@ record Recorder(SiteView site, Moment now) {
                 .toList();
     }
 
-    /** Once a local successor has a side in another cluster, it shares one family with each such predecessor. */
+    /** Once a local successor has had a standby in another cluster, it shares one family with each such predecessor. */
     private LineageState joined(LineageState state, ShardId shard) {
-        if (state.families().size() < 2
-                || state.family(shard).partnersOf(sideOf(shard)).isEmpty()) {
+        if (state.families().size() < 2 || state.family(shard).links().stream().allMatch(Family.Link::marksCopy)) {
             return state;
         }
         LocalLog log = new LocalLog(state, site);
