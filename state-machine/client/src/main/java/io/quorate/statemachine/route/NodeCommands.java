@@ -9,7 +9,7 @@ import io.quorate.wal.log.Bytes;
  */
 public final class NodeCommands {
     /** The byte 0xfe, and the string {@code Messages} as an element of a tuple. */
-    public static final Bytes START =
+    private static final Bytes START =
             Bytes.wrap(new byte[] {(byte) 0xfe, 2, 'M', 'e', 's', 's', 'a', 'g', 'e', 's', 0});
 
     private NodeCommands() {}

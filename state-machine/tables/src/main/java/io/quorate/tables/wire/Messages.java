@@ -1,7 +1,6 @@
 package io.quorate.tables.wire;
 
 import io.quorate.statemachine.app.Inspectable.MessageCounts;
-import io.quorate.statemachine.route.NodeCommands;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
@@ -21,8 +20,9 @@ import java.util.UUID;
  * which a node of 0.7 rejects as malformed. A field named {@code keys} holds {@linkplain io.quorate.statemachine.route.MessageSender#decodeKeys encoded keys}.
  */
 public final class Messages {
-    /** The first bytes of each request. A command that has them needs a node or an operator. */
-    public static final Bytes START = NodeCommands.START;
+    /** The first bytes of each request. A node knows them too, and takes such a command only from a node or an operator. */
+    public static final Bytes START =
+            new TupleWriter().raw(Reserved.MARK).string("Messages").toBytes();
 
     private static final TupleCodec<Request> CODEC = Codecs.NEWEST.of(Request.class);
 
