@@ -33,6 +33,7 @@ public final class Bank extends TableApplication {
 
     static final Schema SCHEMA = Schema.builder("bank", Call.class)
             .table(ACCOUNTS)
+            .refusalCodes()
             .command(Open.class, (it, state) -> state.insert(ACCOUNTS, new Account(it.name(), checked(it.cents()))))
             .command(Transfer.class, Bank::transfer)
             .message(Credit.class, Bank::credit)
