@@ -2,7 +2,7 @@ package io.quorate.failover.backup;
 
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.tables.codec.CodecException;
-import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.MessageLedger;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.ship.ShippedState;
@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Collects the rows of a shard's {@link Ledger} from the parts of its state, without its application. */
+/** Collects the rows of a shard's {@link MessageLedger} from the parts of its state, without its application. */
 final class LedgerRows {
     /** An application that is not made of tables may have any number of rows with such keys. */
     private static final int MAX_BYTES = 16 << 20;
@@ -23,7 +23,7 @@ final class LedgerRows {
             return;
         }
         for (ShippedState.Row row : part.rows()) {
-            if (Ledger.covers(row.key())) {
+            if (MessageLedger.covers(row.key())) {
                 sizeBytes += row.length();
                 // A long value comes in several parts.
                 rows.merge(
@@ -35,9 +35,9 @@ final class LedgerRows {
     }
 
     /** Returns nothing if the rows are not those of tables. */
-    Optional<Ledger> ledger() {
+    Optional<MessageLedger> ledger() {
         try {
-            return sizeBytes > MAX_BYTES ? Optional.empty() : Optional.of(Ledger.ofRows(rows));
+            return sizeBytes > MAX_BYTES ? Optional.empty() : Optional.of(MessageLedger.ofRows(rows));
         } catch (CodecException ofAnotherApplication) {
             return Optional.empty();
         }

@@ -8,7 +8,7 @@ import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.wire.Messages;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ThreadOwner;
@@ -80,7 +80,7 @@ final class RouteCut implements AutoCloseable {
     private final ThreadOwner threads;
     private final ExecutorService pool;
     private final Map<ShardId, Lease> leases = new ConcurrentHashMap<>();
-    private Map<ShardId, Ledger> ledgers = Map.of();
+    private Map<ShardId, MessageLedger> ledgers = Map.of();
     private Optional<String> holdFailure = Optional.empty();
     private Optional<Mark> mark = Optional.empty();
     private long holdMillis = MIN_HOLD_MILLIS;
@@ -133,7 +133,7 @@ final class RouteCut implements AutoCloseable {
 
     private void accept(Optional<String> doubt) {
         if (doubt.isPresent() || !ledgers.isEmpty()) {
-            boolean proven = doubt.isEmpty() && ledgers.values().stream().anyMatch(Ledger::inUse);
+            boolean proven = doubt.isEmpty() && ledgers.values().stream().anyMatch(MessageLedger::inUse);
             mark = Optional.of(new Mark(id, group.shards().size(), proven, doubt));
             threads.timer("backup-lease", Stop.INTERRUPT)
                     .scheduleWithFixedDelay(
@@ -141,7 +141,7 @@ final class RouteCut implements AutoCloseable {
         }
     }
 
-    private Map<ShardId, Ledger> fixAll() {
+    private Map<ShardId, MessageLedger> fixAll() {
         dropStates();
         Map<ShardId, String> leaders = new HashMap<>();
         group.shards()
@@ -179,13 +179,13 @@ final class RouteCut implements AutoCloseable {
                 ClusterCalls.STEP.plusMillis(millis));
     }
 
-    private Ledger fix(ShardId shard, String address) {
+    private MessageLedger fix(ShardId shard, String address) {
         BackupOps.Fix request =
-                new BackupOps.Fix(shard, calls.localPort(address).isPresent(), Ledger.query(), holdMillis);
+                new BackupOps.Fix(shard, calls.localPort(address).isPresent(), MessageLedger.query(), holdMillis);
         BackupOps.Fixed fixed =
                 calls.call(address, BackupOps.FIX, request, ClusterCalls.STEP.plusMillis(2 * holdMillis));
         fixed.copy().ifPresent(copy -> leases.put(shard, new Lease(address, copy)));
-        return fixed.answer().map(Ledger::decode).orElseGet(() -> Ledger.ofRows(new TreeMap<>()));
+        return fixed.answer().map(MessageLedger::decode).orElseGet(() -> MessageLedger.ofRows(new TreeMap<>()));
     }
 
     /** Makes calls side by side, and throws a failure only after all have ended. */

@@ -2,7 +2,7 @@ package io.quorate.failover.backup;
 
 import io.quorate.statemachine.cluster.admin.RestoredMessages;
 import io.quorate.tables.messages.Imbalance;
-import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.messages.RouteAudit;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -56,12 +56,12 @@ record RouteGroup(List<String> routes, Set<ShardId> shards) {
         return !shard.consensus().isMultiMaster() && RestoredMessages.mayHaveMessages(shard.application());
     }
 
-    static boolean isCounted(Map<ShardId, Ledger> ledgers) {
-        return ledgers.values().stream().allMatch(Ledger::counted);
+    static boolean isCounted(Map<ShardId, MessageLedger> ledgers) {
+        return ledgers.values().stream().allMatch(MessageLedger::counted);
     }
 
     /** Says why the states with these ledgers are not proven to add up. */
-    static Optional<String> doubt(Map<ShardId, Ledger> ledgers) {
+    static Optional<String> doubt(Map<ShardId, MessageLedger> ledgers) {
         if (!isCounted(ledgers)) {
             return Optional.of(
                     "shards below feature level " + VersionSupport.SERVICES + " do not count their messages");

@@ -3,7 +3,7 @@ package io.quorate.failover.backup;
 import io.quorate.failover.backup.BackupManifest.SavedFile;
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.failover.backup.BackupManifest.SavedState;
-import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.MessageLedger;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
@@ -146,7 +146,7 @@ final class StoredBackup {
     }
 
     private void audit(RouteGroup group, List<SavedShard> shards, BackupReport report) throws IOException {
-        Map<ShardId, Ledger> found = new LinkedHashMap<>();
+        Map<ShardId, MessageLedger> found = new LinkedHashMap<>();
         shards.stream().filter(shard -> group.shards().contains(shard.name())).forEach(shard -> shard.state()
                 .map(ledgers::get)
                 .orElseGet(LedgerRows::new)

@@ -3,8 +3,8 @@ package io.quorate.tables;
 import io.quorate.statemachine.route.MessageSender.Network;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.messages.Imbalance;
-import io.quorate.tables.messages.Ledger;
 import io.quorate.tables.messages.Marks;
+import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.messages.RouteAudit;
 import io.quorate.tables.wire.Counts.Channel;
 import io.quorate.tables.wire.Counts.Loss;
@@ -53,7 +53,7 @@ record CountCheck(ShardId self, Network network) {
      * @param peer empty if the receiver is below feature level 13
      * @param channels the keys of the sender's channels to it
      */
-    record Compared(Ledger own, Optional<Ledger> peer, List<Bytes> channels) {}
+    record Compared(MessageLedger own, Optional<MessageLedger> peer, List<Bytes> channels) {}
 
     /** A step has failed for a reason that an operator can read. */
     private static final class Obstacle extends RuntimeException {
@@ -69,13 +69,13 @@ record CountCheck(ShardId self, Network network) {
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 
-    CompletableFuture<Ledger> readOwn() {
-        return network.read(Ledger.query())
-                .thenCompose(answer -> introduced(self, Ledger.decode(answer.value())))
+    CompletableFuture<MessageLedger> readOwn() {
+        return network.read(MessageLedger.query())
+                .thenCompose(answer -> introduced(self, MessageLedger.decode(answer.value())))
                 .thenApply(own -> own.orElseThrow(() -> new Obstacle(self + " is below feature level 13")));
     }
 
-    private CompletableFuture<Optional<Ledger>> introduced(ShardId shard, Ledger ledger) {
+    private CompletableFuture<Optional<MessageLedger>> introduced(ShardId shard, MessageLedger ledger) {
         if (ledger.log().isPresent()) {
             return CompletableFuture.completedFuture(Optional.of(ledger));
         }
@@ -83,16 +83,17 @@ record CountCheck(ShardId self, Network network) {
                 .thenCompose(log -> log.isEmpty()
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : commit(shard, new Introduce(log.get()))
-                                .thenApply(answer -> Optional.of(Ledger.decode(answer))));
+                                .thenApply(answer -> Optional.of(MessageLedger.decode(answer))));
     }
 
     /** Reads a receiver's ledger, and returns to the queue what that has lost. */
-    CompletableFuture<Compared> compare(Ledger own, ShardId receiver, Bytes keys) {
-        return network.query(receiver, Ledger.query())
-                .thenCompose(answer -> introduced(receiver, Ledger.decode(answer.value())))
+    CompletableFuture<Compared> compare(MessageLedger own, ShardId receiver, Bytes keys) {
+        return network.query(receiver, MessageLedger.query())
+                .thenCompose(answer -> introduced(receiver, MessageLedger.decode(answer.value())))
                 .exceptionallyCompose(failure -> uncounted(receiver, failure))
                 .thenCompose(peer -> {
-                    List<Channel> channels = Ledger.channelsTo(own.channels(), peer.flatMap(Ledger::log), keys);
+                    List<Channel> channels =
+                            MessageLedger.channelsTo(own.channels(), peer.flatMap(MessageLedger::log), keys);
                     List<Tally> delivered = channels.stream()
                             .flatMap(channel -> channel.delivered().stream())
                             .toList();
@@ -119,7 +120,7 @@ record CountCheck(ShardId self, Network network) {
     }
 
     /** A leader of release 0.8 refuses the query as malformed, but so does a shard of another application. */
-    private CompletableFuture<Optional<Ledger>> uncounted(ShardId receiver, Throwable failure) {
+    private CompletableFuture<Optional<MessageLedger>> uncounted(ShardId receiver, Throwable failure) {
         return failure.getCause() instanceof IllegalArgumentException
                 ? network.logOf(receiver)
                         .thenCompose(log -> log.isEmpty()
@@ -140,7 +141,7 @@ record CountCheck(ShardId self, Network network) {
      * @param route the ledgers of all shards, each read after {@code own}
      * @return true if there are any
      */
-    CompletableFuture<Boolean> audit(Ledger own, Map<ShardId, Ledger> route) {
+    CompletableFuture<Boolean> audit(MessageLedger own, Map<ShardId, MessageLedger> route) {
         List<Imbalance.Undone> found = RouteAudit.undoneAt(self, own, route);
         return each(
                         found,
@@ -151,7 +152,7 @@ record CountCheck(ShardId self, Network network) {
     }
 
     /** Lists and reports the shard's losses, and only then lets its journals shrink. */
-    CompletableFuture<Void> tidy(Ledger own, Collection<ShardId> peers) {
+    CompletableFuture<Void> tidy(MessageLedger own, Collection<ShardId> peers) {
         long dueMillis = network.wallClockMillis() - KEEP_MILLIS - SLACK_MILLIS;
         boolean due = own.journals().stream()
                 .anyMatch(journal -> journal.bytes() > KEEP_BYTES + SLACK_BYTES

@@ -1,6 +1,6 @@
 package io.quorate.tables;
 
-import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.wire.Counts.Load;
 import io.quorate.topology.ShardId;
 import java.util.LinkedHashMap;
@@ -51,7 +51,7 @@ final class CountRounds {
         if (!round && due.isEmpty()) {
             return;
         }
-        CompletableFuture<Ledger> own = check.readOwn();
+        CompletableFuture<MessageLedger> own = check.readOwn();
         own.thenAccept(ledger -> refused = ledger.refused());
         Map<ShardId, CompletableFuture<CountCheck.Compared>> compared = new LinkedHashMap<>();
         for (Lane lane : due) {
@@ -73,10 +73,10 @@ final class CountRounds {
 
     /** Any shard may know the origin of a message, so an audit needs them all. */
     private CompletableFuture<Boolean> audit(
-            CompletableFuture<Ledger> own, Map<ShardId, CompletableFuture<CountCheck.Compared>> compared) {
+            CompletableFuture<MessageLedger> own, Map<ShardId, CompletableFuture<CountCheck.Compared>> compared) {
         return CompletableFuture.allOf(compared.values().toArray(CompletableFuture<?>[]::new))
                 .thenCompose(done -> {
-                    Map<ShardId, Ledger> route = new LinkedHashMap<>();
+                    Map<ShardId, MessageLedger> route = new LinkedHashMap<>();
                     compared.forEach((shard, answer) -> answer.join().peer().ifPresent(peer -> route.put(shard, peer)));
                     return route.size() == compared.size()
                             ? check.audit(own.join(), route)

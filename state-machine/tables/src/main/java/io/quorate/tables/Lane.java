@@ -3,7 +3,7 @@ package io.quorate.tables;
 import static io.quorate.statemachine.route.MessageSender.Courier.RETRY_MILLIS;
 
 import io.quorate.statemachine.route.MessageSender.Network;
-import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.wire.Counts.Peer;
 import io.quorate.tables.wire.Counts.Tally;
 import io.quorate.tables.wire.Messages.Batch;
@@ -52,7 +52,7 @@ final class Lane {
 
     private final ShardId receiver;
     private final Bytes keys;
-    private final Pace pace = new Pace();
+    private final BatchPace pace = new BatchPace();
     private int maxBytes;
     private Id after = Id.NONE;
     /** The last entry of a state in which nothing was pending after the cursor. */
@@ -114,7 +114,7 @@ final class Lane {
     }
 
     private Optional<UUID> receiversLog() {
-        return compared.flatMap(CountCheck.Compared::peer).flatMap(Ledger::log);
+        return compared.flatMap(CountCheck.Compared::peer).flatMap(MessageLedger::log);
     }
 
     /** After a failure it asks for one message, so that a receiver which cannot take them logs little. */
@@ -211,7 +211,7 @@ final class Lane {
                     done.stream()
                             .mapToLong(message -> message.request().length())
                             .sum()));
-            lastHandled = batch.log().map(any -> Channels.tallyOf(done.get(done.size() - 1), 0));
+            lastHandled = batch.log().map(any -> SenderChannels.tallyOf(done.get(done.size() - 1), 0));
             pace.answered(done, nowMillis - batch.atMillis());
             after = done.get(done.size() - 1).id();
             succeed();

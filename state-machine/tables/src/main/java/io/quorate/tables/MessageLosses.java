@@ -3,8 +3,8 @@ package io.quorate.tables;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleWriter;
-import io.quorate.tables.messages.Ledger;
 import io.quorate.tables.messages.LedgerKeys;
+import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.wire.Counts.Loss;
 import io.quorate.tables.wire.Counts.LossKind;
 import io.quorate.tables.wire.Counts.Position;
@@ -88,7 +88,7 @@ final class MessageLosses {
     /** Records at a sender the messages that it has delivered, but has not sent. They join an earlier loss until that is reported. */
     static void unsent(String receiver, List<Message> messages, LogEntry entry, StateTransaction transaction) {
         Message first = messages.get(0);
-        Optional<Loss> open = Ledger.of(transaction).losses().stream()
+        Optional<Loss> open = MessageLedger.of(transaction).losses().stream()
                 .filter(loss -> !loss.reported()
                         && loss.sender().isEmpty()
                         && loss.receiver().equals(receiver))

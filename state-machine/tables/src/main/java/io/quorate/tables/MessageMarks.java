@@ -75,7 +75,7 @@ final class MessageMarks {
                     transaction,
                     new MessageJournal.Row(sender, batch.keys(), transaction.wallClockMillis(entry), handled));
         });
-        for (Tally more : Channels.plus(List.of(), handled)) {
+        for (Tally more : SenderChannels.plus(List.of(), handled)) {
             Optional<Mark> old = marks.find(more.origin(), batch.keys());
             Optional<Peer> sender = batch.sender().or(() -> old.flatMap(Mark::sender));
             List<Mark> now = new ArrayList<>(of(more.origin()));

@@ -173,7 +173,7 @@ final class MessageQueue {
                             .toBytes());
         }
         List<Bytes> undelivered = new ArrayList<>();
-        settle.confirmed().forEach(batch -> undelivered.addAll(Confirmation.apply(batch, take, entry, transaction)));
+        settle.confirmed().forEach(batch -> undelivered.addAll(DeliveredBatch.apply(batch, take, entry, transaction)));
         Optional<QueueHead> stored = QueueHead.of(transaction);
         if (stored.isEmpty() && settle.confirmed().isEmpty()) {
             return;

@@ -6,8 +6,8 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleWriter;
-import io.quorate.tables.messages.Ledger;
 import io.quorate.tables.messages.LedgerKeys;
+import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.messages.QueueHead;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Counts.Loss;
@@ -109,11 +109,11 @@ final class MessageRequests {
         } else if (command instanceof Messages.Resolve resolve) {
             return Messages.Resolve.ANSWER.encode(RefusedMessages.resolve(resolve, entry, transaction));
         }
-        return keepAccounts(command, entry, transaction).orElse(Bytes.EMPTY);
+        return keepAccounts((Messages.Bookkeeping) command, entry, transaction).orElse(Bytes.EMPTY);
     }
 
     private static Optional<Bytes> keepAccounts(
-            Messages.Request command, LogEntry entry, StateTransaction transaction) {
+            Messages.Bookkeeping command, LogEntry entry, StateTransaction transaction) {
         if (command instanceof Settle settle) {
             MessageQueue.settle(settle, entry, transaction);
         } else if (command instanceof Introduce introduce) {
@@ -121,9 +121,9 @@ final class MessageRequests {
                 transaction.put(
                         LedgerKeys.LOG, new TupleWriter().uuid(introduce.log()).toBytes());
             }
-            return Optional.of(Ledger.of(transaction).encode());
+            return Optional.of(MessageLedger.of(transaction).encode());
         } else if (command instanceof Rewind rewind) {
-            return Channels.rewind(rewind, entry, transaction)
+            return SenderChannels.rewind(rewind, entry, transaction)
                     .map(row -> new TupleWriter().integer(row).toBytes());
         } else if (command instanceof Disown disown) {
             new MessageMarks(entry, transaction).disown(disown);
@@ -131,8 +131,8 @@ final class MessageRequests {
             return MessageLosses.advance(step, transaction).map(Loss.CODEC::encode);
         } else if (command instanceof Forget rule) {
             long nowMillis = transaction.wallClockMillis(entry);
-            boolean sent =
-                    MessageJournal.SENT.forget(rule, nowMillis, transaction, row -> Channels.forget(row, transaction));
+            boolean sent = MessageJournal.SENT.forget(
+                    rule, nowMillis, transaction, row -> SenderChannels.forget(row, transaction));
             boolean applied = MessageJournal.APPLIED.forget(rule, nowMillis, transaction, row -> {});
             return Optional.of(Forget.ANSWER.encode(sent || applied));
         } else if (command instanceof Hold hold) {
@@ -168,7 +168,7 @@ final class MessageRequests {
         } else if (query instanceof Messages.Count) {
             return Messages.Count.ANSWER.encode(counts(layout, view));
         } else if (query instanceof Messages.ReadLedger) {
-            return Ledger.of(view).encode();
+            return MessageLedger.of(view).encode();
         } else if (query instanceof Messages.ReadRefused read) {
             return RawPage.CODEC.encode(RefusedMessages.page(view, read.after()));
         } else if (query instanceof Messages.ReadPending read) {

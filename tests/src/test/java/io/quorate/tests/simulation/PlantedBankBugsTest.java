@@ -28,7 +28,7 @@ class PlantedBankBugsTest {
                 LATE_COPIES,
                 ofBackup("StoredBackup", "RouteGroup.doubt(found)", "Optional.empty()")),
         A_RECEIVER_IS_NOT_REFILLED(
-                PROMOTIONS, "do not explain", ofTables("Channels", "(lacks ? lacking : left)", "left")),
+                PROMOTIONS, "do not explain", ofTables("SenderChannels", "(lacks ? lacking : left)", "left")),
         UNDONE_MESSAGES_ARE_NOT_NAMED(
                 PROMOTIONS,
                 "do not explain",

@@ -35,7 +35,7 @@ class PlantedMessageBugsTest {
                 "computeIfAbsent(mark.keys(), MessageSender::decodeKeys)",
                 "computeIfAbsent(mark.keys(), any -> key -> true)"),
         A_BATCH_HIDES_A_GAP(GOING_BACK, "MessageReceiver", "marks.hasGapBefore(batch)", "false"),
-        AN_IDLE_RECEIVER_IS_NOT_REFILLED(GOING_BACK, "Channels", "(lacks ? lacking : left)", "left"),
+        AN_IDLE_RECEIVER_IS_NOT_REFILLED(GOING_BACK, "SenderChannels", "(lacks ? lacking : left)", "left"),
         UNDONE_MESSAGES_ARE_NOT_NAMED(GOING_BACK, "messages.RouteAudit", "if (ahead.isEmpty())", "if (ahead != null)"),
         A_SPLIT_FORGETS_AN_ORIGIN(
                 RANDOM, "MessageQueue", "old.last().ifPresent(last -> noteLast(transaction, old.origin(), last));", "");

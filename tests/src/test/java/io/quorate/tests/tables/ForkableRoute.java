@@ -6,7 +6,7 @@ import io.quorate.tables.Request;
 import io.quorate.tables.Schema;
 import io.quorate.tables.TableApplication;
 import io.quorate.tables.messages.Imbalance;
-import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.messages.RouteAudit;
 import io.quorate.tables.wire.Messages;
 import io.quorate.topology.ShardId;
@@ -188,7 +188,7 @@ final class ForkableRoute {
     }
 
     List<Imbalance> audit() {
-        Map<ShardId, Ledger> ledgers = new LinkedHashMap<>();
+        Map<ShardId, MessageLedger> ledgers = new LinkedHashMap<>();
         shards.forEach((name, shard) -> ledgers.put(name, shard.ledger()));
         return RouteAudit.of(ledgers);
     }

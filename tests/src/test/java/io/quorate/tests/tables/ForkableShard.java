@@ -2,7 +2,7 @@ package io.quorate.tests.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.tables.TableApplication;
-import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.MessageLedger;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
@@ -93,8 +93,8 @@ final class ForkableShard implements StateTransaction {
         return application.query(query, this);
     }
 
-    Ledger ledger() {
-        return Ledger.decode(query(Ledger.query()));
+    MessageLedger ledger() {
+        return MessageLedger.decode(query(MessageLedger.query()));
     }
 
     @Override

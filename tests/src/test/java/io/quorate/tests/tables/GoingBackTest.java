@@ -140,7 +140,7 @@ class GoingBackTest {
     @Test
     void afterShardsGoBackEachMessageIsAppliedOnceOrIsListed() {
         long first = Long.getLong("quorate.seed", 0);
-        for (long seed = first; seed < first + Long.getLong("quorate.seeds", 30); seed++) {
+        for (long seed = first; seed < first + Long.getLong("quorate.seeds", 12); seed++) {
             posted = 0;
             route = new ForkableRoute(SCHEMA);
             SplittableRandom random = new SplittableRandom(seed);

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages drain within their bounds, and a request that floods them stops no other. */
@@ -100,6 +101,7 @@ class MessageBoundsTest {
     }
 
     @Test
+    @Tag("faults")
     void twoFullShardsDrainUnderNewLeaders() {
         route.down.add(B);
         flood("ann", "zoe", Reply.CONFIRM, BOUND + 1);
@@ -117,6 +119,7 @@ class MessageBoundsTest {
     }
 
     @Test
+    @Tag("faults")
     void aLoopEndsInRefusedMessagesAndIsNamed() {
         flood("zoe", "zoe", Reply.LOOP, 1);
         for (int second = 0; second < 600 && counts(B).pending() < BOUND; second++) {
@@ -148,7 +151,8 @@ class MessageBoundsTest {
     }
 
     @Test
-    void aFanOutBeyondTheBoundStopsOnlyItsOwnRequestAndOneBeyondAnyQueueIsRefusedForGood() {
+    @Tag("faults")
+    void aFanOutBeyondTheBoundStopsOnlyItsOwnRequestAndOneBeyondAnyQueueIsRefusedPermanently() {
         assertThat(flood("ann", "zoe", Reply.NOTHING, 2 * BOUND).value().utf8())
                 .contains(Refusal.BAD_VALUE, "Flood sends more");
         assertThat(flood("ann", "zoe", Reply.NOTHING, BOUND).refused()).isFalse();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.TableClient;
-import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.messages.RouteAudit;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tests.kit.ShardDriver;
@@ -205,9 +205,10 @@ class MessageDeliveryTest {
                         .add(letter.text());
             }
             assertThat(received).as(what).isEqualTo(sent);
-            Map<ShardId, Ledger> ledgers = new LinkedHashMap<>();
-            serving.forEach((name, shard) -> ledgers.put(name, Ledger.decode(shard.query(Ledger.query()))));
-            assertThat(ledgers.values()).as(what).flatMap(Ledger::losses).isEmpty();
+            Map<ShardId, MessageLedger> ledgers = new LinkedHashMap<>();
+            serving.forEach(
+                    (name, shard) -> ledgers.put(name, MessageLedger.decode(shard.query(MessageLedger.query()))));
+            assertThat(ledgers.values()).as(what).flatMap(MessageLedger::losses).isEmpty();
             assertThat(RouteAudit.of(ledgers)).as(what).isEmpty();
             links.forEach(link -> assertThat(link.reported).as(what).isEmpty());
         }

@@ -4,7 +4,7 @@ import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
-import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.rows.CallJson;
 import io.quorate.tables.rows.TableShards;
 import io.quorate.tables.wire.Catalog;
@@ -72,9 +72,9 @@ public final class LostMessages {
 
     /** Returns the losses whose lists are complete, the oldest first. */
     public List<Found> losses() {
-        Map<ShardId, Ledger> ledgers;
+        Map<ShardId, MessageLedger> ledgers;
         try {
-            ledgers = shards.queryAll(Ledger.query(), Ledger::decode, Map.of());
+            ledgers = shards.queryAll(MessageLedger.query(), MessageLedger::decode, Map.of());
         } catch (IllegalArgumentException unknownQuery) {
             throw new CallException(
                     CallException.Reason.OLD_RELEASE,

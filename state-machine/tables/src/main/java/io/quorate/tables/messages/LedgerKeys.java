@@ -5,7 +5,7 @@ import io.quorate.wal.log.Bytes;
 import java.util.UUID;
 
 /**
- * The keys of the rows that make up a {@link Ledger}. Each is a tuple:
+ * The keys of the rows that make up a {@link MessageLedger}. Each is a tuple:
  *
  * <pre>
  * (0, "messages")              the {@link QueueHead}

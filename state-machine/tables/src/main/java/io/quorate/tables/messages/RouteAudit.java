@@ -20,14 +20,14 @@ import java.util.UUID;
  * log is not in the route was removed or replaced through an import, and is left out. So are messages that a loss names already. Pure.
  */
 public final class RouteAudit {
-    private final Map<ShardId, Ledger> route;
+    private final Map<ShardId, MessageLedger> route;
 
-    private RouteAudit(Map<ShardId, Ledger> route) {
+    private RouteAudit(Map<ShardId, MessageLedger> route) {
         this.route = route;
     }
 
     /** @param route the ledgers of all its shards */
-    public static List<Imbalance> of(Map<ShardId, Ledger> route) {
+    public static List<Imbalance> of(Map<ShardId, MessageLedger> route) {
         List<Imbalance> found = new ArrayList<>();
         route.entrySet().stream()
                 .sorted(Comparator.comparing(shard -> shard.getKey().value()))
@@ -39,14 +39,15 @@ public final class RouteAudit {
     }
 
     /** @param route none of its ledgers may have been read before the receiver's */
-    public static List<Imbalance.Undone> undoneAt(ShardId receiver, Ledger ledger, Map<ShardId, Ledger> route) {
+    public static List<Imbalance.Undone> undoneAt(
+            ShardId receiver, MessageLedger ledger, Map<ShardId, MessageLedger> route) {
         return ledger.marks().stream()
                 .flatMap(origin -> new RouteAudit(route).undone(receiver, origin).stream())
                 .toList();
     }
 
     /** A state from before a shard's first message does not know its log yet, and is recognized by its name. */
-    private List<Ledger> statesOf(Peer peer) {
+    private List<MessageLedger> statesOf(Peer peer) {
         return route.entrySet().stream()
                 .filter(shard -> shard.getValue()
                         .log()
@@ -56,7 +57,7 @@ public final class RouteAudit {
                 .toList();
     }
 
-    private List<Imbalance> behind(ShardId sender, Ledger ledger) {
+    private List<Imbalance> behind(ShardId sender, MessageLedger ledger) {
         List<Imbalance> found = new ArrayList<>();
         for (Channel channel : ledger.channels()) {
             List<Marks> receivers = statesOf(channel.receiver()).stream()
@@ -85,7 +86,7 @@ public final class RouteAudit {
         Position sent = route.values().stream()
                 .flatMap(ledger -> ledger.sent().stream())
                 .filter(last -> last.origin().equals(of.origin()))
-                .map(Ledger.Sent::last)
+                .map(MessageLedger.Sent::last)
                 .reduce(Position.NONE, Position::max);
         List<Mark> ahead = of.marks().stream()
                 .filter(mark -> mark.sender().isPresent() && mark.lastValid().isAfter(sent))

@@ -37,8 +37,11 @@ public final class Messages {
         }
     }
 
-    /** Marks the requests that are queries. */
-    public interface Query {}
+    /** A request that changes nothing. */
+    public sealed interface Query extends Request {}
+
+    /** A command that runs no handler, and changes only the queue, the counts or the holds. */
+    public sealed interface Bookkeeping extends Request {}
 
     /** Returns empty for the bytes of any other request. */
     public static Optional<Request> decode(Bytes request) {
@@ -121,7 +124,7 @@ public final class Messages {
             List<Confirmed> confirmed,
             List<Blocked> blocked,
             boolean jammed)
-            implements Request {}
+            implements Bookkeeping {}
 
     /** The messages of one batch that its receiver has handled. They are logged whole, so that a replay by another build can tell what it has not sent. */
     public record Confirmed(Peer receiver, Bytes keys, List<Message> messages) {}
@@ -130,7 +133,7 @@ public final class Messages {
     public record Blocked(Bytes keys, String request) {}
 
     /** A query for the next messages of some receivers, which is answered with {@link Collected}. */
-    public record Collect(List<Cursor> cursors) implements Request, Query {}
+    public record Collect(List<Cursor> cursors) implements Query {}
 
     /**
      * @param maxBytes of one batch, which has at least one message if any is found
@@ -171,31 +174,31 @@ public final class Messages {
      */
     public record Batch(List<Message> messages, Id last, boolean more, Optional<Tally> settled) {}
 
-    /** A query for the shard's {@code Ledger}. */
-    public record ReadLedger() implements Request, Query {}
+    /** A query for the shard's {@code MessageLedger}. */
+    public record ReadLedger() implements Query {}
 
     /** A query for the pending messages. It is answered with a {@link Reserved.RawPage} of their requests. */
-    public record ReadPending(Optional<Bytes> after) implements Request, Query {}
+    public record ReadPending(Optional<Bytes> after) implements Query {}
 
     /** A query for the messages of a loss. It is answered with a {@link Reserved.RawPage} of {@link Message}. */
-    public record ReadLost(UUID loss, Optional<Bytes> after) implements Request, Query {}
+    public record ReadLost(UUID loss, Optional<Bytes> after) implements Query {}
 
-    /** A command that tells a shard the id of its log, unless it has one. It answers with the shard's {@code Ledger}. */
-    public record Introduce(UUID log) implements Request {}
+    /** A command that tells a shard the id of its log, unless it has one. It answers with the shard's {@code MessageLedger}. */
+    public record Introduce(UUID log) implements Bookkeeping {}
 
     /**
      * A command that returns to the queue what a receiver with these marks has lost. It reads a part of the journal, and answers with the
      * row at which the next step begins. After the last step, the answer is empty.
      */
     public record Rewind(Peer receiver, Bytes keys, List<OriginMarks> marks, String sender, long fromRow)
-            implements Request {}
+            implements Bookkeeping {}
 
     /** A command that tells a receiver that the messages of an origin in {@code (after, upTo]} are undone. There are at most {@code count}. */
     public record Disown(UUID origin, Position after, Position upTo, String sender, String receiver, long count)
-            implements Request {}
+            implements Bookkeeping {}
 
     /** A command that takes the next step with a loss. It answers with the loss, or with nothing if that is gone. */
-    public record AdvanceLoss(UUID loss, LossStep step) implements Request {}
+    public record AdvanceLoss(UUID loss, LossStep step) implements Bookkeeping {}
 
     /** What becomes of a loss, in this order. */
     public enum LossStep {
@@ -211,7 +214,8 @@ public final class Messages {
      * @param standbys the entries up to which the standbys of these peers have their logs; a row that they may need stays
      * @param maxBytes a row goes in any case if its journal is larger than this
      */
-    public record Forget(long keepBytes, long keepMillis, List<Standbys> standbys, long maxBytes) implements Request {
+    public record Forget(long keepBytes, long keepMillis, List<Standbys> standbys, long maxBytes)
+            implements Bookkeeping {
         public static final TupleCodec<Boolean> ANSWER = Codecs.NEWEST.of(Boolean.class);
     }
 
@@ -219,18 +223,18 @@ public final class Messages {
     public record Standbys(String shard, long lsn) {}
 
     /** A command after which the shard applies no message for some time, at most a minute, or until the {@link Release}. A repeat renews it. */
-    public record Hold(UUID id, long millis) implements Request {}
+    public record Hold(UUID id, long millis) implements Bookkeeping {}
 
     /** A command that ends a {@link Hold}. */
-    public record Release(UUID id) implements Request {}
+    public record Release(UUID id) implements Bookkeeping {}
 
     /** A query that is answered with {@link MessageCounts}. */
-    public record Count() implements Request, Query {
+    public record Count() implements Query {
         public static final TupleCodec<MessageCounts> ANSWER = Codecs.NEWEST.of(MessageCounts.class);
     }
 
     /** A query for the refused messages that the shard owns. It is answered with a {@link Reserved.RawPage} of {@link Refused}. */
-    public record ReadRefused(Optional<Bytes> after) implements Request, Query {}
+    public record ReadRefused(Optional<Bytes> after) implements Query {}
 
     /** A message that its handler has refused, as its receiver keeps it. */
     public record Refused(long atMillis, Bytes request, String reason, Optional<String> code) {

@@ -3,9 +3,9 @@ package io.quorate.tables;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleWriter;
-import io.quorate.tables.messages.Ledger;
 import io.quorate.tables.messages.LedgerKeys;
 import io.quorate.tables.messages.Marks;
+import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.messages.QueueHead;
 import io.quorate.tables.wire.Counts.Channel;
 import io.quorate.tables.wire.Counts.Peer;
@@ -30,11 +30,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A sender's account of what each receiver has confirmed, and the repair of a receiver that has gone back. */
-final class Channels {
+final class SenderChannels {
     /** The messages of one origin in the channel with some keys. */
     private record Flow(UUID origin, Bytes keys) {}
 
-    private Channels() {}
+    private SenderChannels() {}
 
     private static Bytes key(UUID log, Bytes keys) {
         return new TupleWriter().raw(LedgerKeys.CHANNELS).uuid(log).bytes(keys).toBytes();
@@ -87,7 +87,7 @@ final class Channels {
         for (int i = 0; i < messages.size(); i++) {
             Message last = messages.get(i);
             if (i + 1 == messages.size() || !messages.get(i + 1).origin().equals(last.origin())) {
-                sums.merge(last.origin(), tallyOf(last, i + 1 - first), Channels::sum);
+                sums.merge(last.origin(), tallyOf(last, i + 1 - first), SenderChannels::sum);
                 first = i + 1;
             }
         }
@@ -113,8 +113,10 @@ final class Channels {
         }
         Marks marks = Marks.of(command.marks());
         // A half speaks for its sibling too, because both have the marks of their parent.
-        List<Channel> channels = Ledger.channelsTo(
-                Ledger.channels(transaction), Optional.of(command.receiver().log()), command.keys());
+        List<Channel> channels = MessageLedger.channelsTo(
+                MessageLedger.channels(transaction),
+                Optional.of(command.receiver().log()),
+                command.keys());
         Map<Flow, Position> kept = new HashMap<>();
         channels.forEach(channel -> channel.delivered().stream()
                 .filter(tally -> !marks.reach(tally))

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * Sizes the batches for one receiver, so that a batch keeps it from other commands for about a quarter of a second. A batch is one entry,
  * and a handler may take any time, so each request begins with small batches, which grow while the receiver answers quickly.
  */
-final class Pace {
+final class BatchPace {
     private static final int MAX_MESSAGES = 1024;
     private static final int FIRST_MESSAGES = 4;
     private static final int GROWTH = 4;

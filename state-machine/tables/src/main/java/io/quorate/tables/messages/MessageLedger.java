@@ -31,7 +31,7 @@ import java.util.function.BiFunction;
  * @param sent the last message of each origin
  * @param refused the refused messages that the shard keeps, by request
  */
-public record Ledger(
+public record MessageLedger(
         boolean inUse,
         boolean counted,
         Optional<UUID> log,
@@ -41,12 +41,12 @@ public record Ledger(
         List<Load> refused,
         List<Loss> losses,
         List<JournalHead> journals) {
-    private static final TupleCodec<Ledger> CODEC = Codecs.NEWEST.of(Ledger.class);
+    private static final TupleCodec<MessageLedger> CODEC = Codecs.NEWEST.of(MessageLedger.class);
 
     /** The last message of an origin. */
     public record Sent(UUID origin, Position last) {}
 
-    public static Ledger of(StateView view) {
+    public static MessageLedger of(StateView view) {
         Optional<QueueHead> head = QueueHead.of(view);
         Optional<Bytes> log = view.get(LedgerKeys.LOG);
         List<Sent> sent =
@@ -58,7 +58,7 @@ public record Ledger(
                 (key, row) ->
                         new OriginMarks(key.uuid(), Marks.Row.CODEC.decode(row).marks()));
         boolean inUse = head.isPresent() || !marks.isEmpty();
-        return new Ledger(
+        return new MessageLedger(
                 inUse,
                 log.isPresent() || !inUse,
                 log.filter(row -> !row.isEmpty()).map(row -> new TupleReader(row).uuid()),
@@ -90,7 +90,7 @@ public record Ledger(
                 || storeKey.equals(LedgerKeys.QUEUE_HEAD);
     }
 
-    public static Ledger ofRows(SortedMap<Bytes, Bytes> rows) {
+    public static MessageLedger ofRows(SortedMap<Bytes, Bytes> rows) {
         return of(new StateView() {
             @Override
             public Optional<Bytes> get(Bytes key) {
@@ -115,7 +115,7 @@ public record Ledger(
         return new Messages.ReadLedger().encode();
     }
 
-    public static Ledger decode(Bytes answer) {
+    public static MessageLedger decode(Bytes answer) {
         return CODEC.decode(answer);
     }
 

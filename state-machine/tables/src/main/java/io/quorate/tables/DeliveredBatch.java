@@ -1,7 +1,7 @@
 package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
-import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.wire.Counts.Channel;
 import io.quorate.tables.wire.Counts.Position;
 import io.quorate.tables.wire.Counts.Tally;
@@ -19,7 +19,7 @@ import java.util.function.Function;
  * Takes one delivered batch out of its sender's queue. The two agree, except in a replay by a build that sends other messages, whose outcomes
  * an operator has accepted. What was delivered but not sent is then a loss, and what was sent but not delivered is sent again.
  */
-final class Confirmation {
+final class DeliveredBatch {
     private final Confirmed batch;
     private final StateTransaction transaction;
     private final Channel channel;
@@ -28,10 +28,10 @@ final class Confirmation {
     private final List<Bytes> undelivered = new ArrayList<>();
     private Optional<Id> lastSettled = Optional.empty();
 
-    private Confirmation(Confirmed batch, StateTransaction transaction) {
+    private DeliveredBatch(Confirmed batch, StateTransaction transaction) {
         this.batch = batch;
         this.transaction = transaction;
-        this.channel = Channels.of(transaction, batch.receiver(), batch.keys());
+        this.channel = SenderChannels.of(transaction, batch.receiver(), batch.keys());
     }
 
     /**
@@ -43,11 +43,11 @@ final class Confirmation {
             Function<Id, Optional<MessageQueue.Taken>> take,
             LogEntry entry,
             StateTransaction transaction) {
-        Confirmation sorted = new Confirmation(batch, transaction);
+        DeliveredBatch sorted = new DeliveredBatch(batch, transaction);
         for (Message message : batch.messages()) {
             take.apply(message.id()).ifPresentOrElse(row -> sorted.found(message, row), () -> sorted.absent(message));
         }
-        Channels.confirm(batch, sorted.delivered, entry, transaction);
+        SenderChannels.confirm(batch, sorted.delivered, entry, transaction);
         if (!sorted.unsent.isEmpty()) {
             MessageLosses.unsent(batch.receiver().shard(), sorted.unsent, entry, transaction);
         }
@@ -84,8 +84,8 @@ final class Confirmation {
     private void absent(Message message) {
         if (lastSettled.isEmpty()) {
             lastSettled =
-                    Optional.of(Ledger.channelsTo(
-                                    Ledger.channels(transaction),
+                    Optional.of(MessageLedger.channelsTo(
+                                    MessageLedger.channels(transaction),
                                     Optional.of(batch.receiver().log()),
                                     batch.keys())
                             .stream()
