@@ -5,10 +5,10 @@ import io.quorate.tables.codec.FieldObserver;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
+import java.util.Map;
 
 /**
  * Keeps one command from erasing a field that its client does not know. Such a client leaves the field out of its request, and the handler
@@ -19,6 +19,7 @@ final class Erasures {
     private record Field(Class<?> record, String name) {}
 
     private final List<String> unknown = new ArrayList<>(0);
+    private final Map<Bytes, Map<Field, Integer>> ofDeleted = new HashMap<>();
 
     /** Returns what must observe the reading of the request. */
     FieldObserver observerOf(Handler<?, ?> handler) {
@@ -32,31 +33,46 @@ final class Erasures {
         };
     }
 
-    /** @throws Refusal if storing a row would erase such a field */
-    void check(StoredTable<?> stored, Bytes key, Bytes row, StateTransaction transaction) {
-        Optional<Bytes> old = unknown.isEmpty() ? Optional.empty() : transaction.get(key);
-        Set<Field> lost =
-                old.map(value -> filled(stored, stored.computed(value))).orElse(Set.of());
-        if (!lost.isEmpty()) {
-            lost.removeAll(filled(stored, row));
-        }
-        if (!lost.isEmpty()) {
-            transaction.forgetKeyIfRefused();
-            throw Refusal.of(
-                    Refusal.SCHEMA_MISMATCH,
-                    "the request leaves out the field " + lost.iterator().next().name() + ", and would erase it in "
-                            + stored.table()
-                            + "; use a client that knows the field, and in JSON give it even if it is empty");
+    /** Notes a deleted row, because a handler may replace a row by deleting and inserting it. */
+    void deleted(StoredTable<?> stored, Bytes key, Bytes row) {
+        if (!unknown.isEmpty()) {
+            Map<Field, Integer> had = filled(stored, stored.computed(row));
+            if (!had.isEmpty()) {
+                ofDeleted.put(key, had);
+            }
         }
     }
 
-    private Set<Field> filled(StoredTable<?> stored, Bytes row) {
-        Set<Field> filled = new LinkedHashSet<>();
+    /** @throws Refusal if storing a row would erase such a field, also in just one element of a collection */
+    void check(StoredTable<?> stored, Bytes key, Bytes row, StateTransaction transaction) {
+        if (unknown.isEmpty()) {
+            return;
+        }
+        Map<Field, Integer> before = transaction
+                .get(key)
+                .map(value -> filled(stored, stored.computed(value)))
+                .orElseGet(() -> ofDeleted.getOrDefault(key, Map.of()));
+        Map<Field, Integer> after = before.isEmpty() ? before : filled(stored, row);
+        for (Map.Entry<Field, Integer> had : before.entrySet()) {
+            if (after.getOrDefault(had.getKey(), 0) < had.getValue()) {
+                transaction.forgetKeyIfRefused();
+                throw Refusal.of(
+                        Refusal.SCHEMA_MISMATCH,
+                        "the request leaves out the field " + had.getKey().name() + ", and would erase it in "
+                                + stored.table()
+                                + "; use a client that knows the field, and in JSON give it even if it is empty");
+            }
+        }
+    }
+
+    /** Counts the values of each such field in a row. */
+    private Map<Field, Integer> filled(StoredTable<?> stored, Bytes row) {
+        Map<Field, Integer> filled = new LinkedHashMap<>();
         stored.read(new TupleReader(row).observe(new FieldObserver() {
             @Override
             public void filled(Class<?> record, String field) {
                 if (unknown.contains(field)) {
-                    filled.add(new Field(record, field));
+                    filled.merge(new Field(record, field), 1, Integer::sum);
                 }
             }
         }));

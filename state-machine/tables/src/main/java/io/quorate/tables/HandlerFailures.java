@@ -23,15 +23,16 @@ final class HandlerFailures {
         Bytes result;
         try {
             result = handler.apply(watched);
-        } catch (RuntimeException e) {
+        } catch (Exception e) { // Kotlin and other languages throw checked exceptions without declaring them.
             watched.checkStore();
             if (e instanceof Refusal refusal && refusal.code().equals(Optional.of(Refusal.WRONG_SHARD))) {
                 repeatTimer(entry, transaction);
             }
-            if (e instanceof Refusal || mustHalt(e)) {
+            boolean contained = e instanceof RuntimeException || transaction.featureLevel() >= VersionSupport.SERVICES;
+            if (e instanceof Refusal || mustHalt(e) || !contained) {
                 throw e;
             }
-            transaction.reportFailure(e);
+            transaction.reportFailure(e instanceof RuntimeException unchecked ? unchecked : new RuntimeException(e));
             repeatTimer(entry, transaction);
             // An exception's message may differ between JVMs, and a result must not.
             throw new Refusal(
@@ -49,7 +50,7 @@ final class HandlerFailures {
         }
     }
 
-    private static boolean mustHalt(RuntimeException failure) {
+    private static boolean mustHalt(Exception failure) {
         Throwable cause = failure;
         for (int i = 0; cause != null && i < MAX_CAUSES; i++, cause = cause.getCause()) {
             if (cause instanceof MustHaltException || cause instanceof Error) {

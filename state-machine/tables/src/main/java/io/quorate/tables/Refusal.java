@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * A request was refused, and has changed nothing. A handler throws this to undo its writes, timers and events, and {@link TableClient}
- * throws it to the caller with the same message and code. Any other {@code RuntimeException} of a command's handler becomes a refusal with
+ * throws it to the caller with the same message and code. Any other exception of a command's handler becomes a refusal with
  * the code {@link #HANDLER_FAILED}. That is part of the shard's history, so fix the bug only for a new {@link Reads#version}.
  *
  * <p>The message is a command's result, so it must be the same on every replica. A caller other than a {@code TableClient} finds the code at

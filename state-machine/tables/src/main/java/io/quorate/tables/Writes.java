@@ -95,6 +95,7 @@ public final class Writes extends Reads {
         Bytes storeKey = table.storeKey(key);
         ownedRoutingKey(storeKey, table.prefix);
         Optional<Bytes> value = transaction.get(storeKey);
+        value.ifPresent(present -> context.erasures.deleted(stored, storeKey, present));
         value.ifPresent(present -> stored.delete(transaction, storeKey, present));
         return value.isPresent();
     }

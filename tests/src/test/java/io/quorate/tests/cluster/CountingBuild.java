@@ -107,7 +107,7 @@ public final class CountingBuild implements StatefulApplication {
 
         @Override
         public Optional<Bytes> digest() throws Exception {
-            return hash(format, count);
+            return hasViews ? Optional.empty() : hash(format, count);
         }
 
         @Override

@@ -31,7 +31,11 @@ class EditedOwnStateTest {
 
     /** Each version hashes in a format of its own. */
     private static CountingBuild build(int version, long step) {
-        CountingBuild build = new CountingBuild(version, false, false);
+        return build(version, step, false);
+    }
+
+    private static CountingBuild build(int version, long step, boolean hasViews) {
+        CountingBuild build = new CountingBuild(version, false, hasViews);
         build.step = step;
         return build;
     }
@@ -84,7 +88,7 @@ class EditedOwnStateTest {
 
             nodes.stop("n1");
             file.write(recorded);
-            running.set(build(1, 2));
+            running.set(build(1, 2, true)); // Only its views have a digest.
             nodes.start("n1");
             awaitHalted(nodes);
             nodes.run("shards reconcile count --accept --yes");

@@ -26,6 +26,7 @@ import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
+import java.text.ParseException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +46,8 @@ class RefusalsTest {
         ERROR,
         USE_LATER_TABLE,
         USE_INDEX,
-        SWALLOW
+        SWALLOW,
+        CHECKED_IN_VISITOR
     }
 
     sealed interface Call<R> extends Request<R> {}
@@ -86,9 +88,16 @@ class RefusalsTest {
             case USE_LATER_TABLE -> state.put(LATER, item);
             case USE_INDEX -> state.first(BY_NAME.all());
             case SWALLOW -> swallow(() -> state.get(ITEMS, new Item("unreadable")));
+            case CHECKED_IN_VISITOR -> state.scan(ITEMS.all(), each -> undeclared(new ParseException("no date", 0)));
             default -> {}
         }
         return null;
+    }
+
+    /** Throws a checked exception as Kotlin does. */
+    @SuppressWarnings("unchecked")
+    private static <E extends Exception> boolean undeclared(Exception checked) throws E {
+        throw (E) checked;
     }
 
     private static boolean swallow(Runnable read) {
@@ -215,6 +224,19 @@ class RefusalsTest {
         return ApplicationCheck.of(() -> new TableApplication(SCHEMA), random -> SCHEMA.encode(new Add("tea", step)))
                 .histories(2, 3)
                 .otherJvms(0);
+    }
+
+    @Test
+    void anUndeclaredCheckedExceptionIsRefusedFromLevel13() {
+        Add add = new Add("tea", Step.CHECKED_IN_VISITOR);
+        Refusal refusal = refusalOf(add);
+        assertThat(refusal).hasMessage("the handler of Add threw java.text.ParseException");
+        assertThat(refusal.code()).contains(Refusal.HANDLER_FAILED);
+        assertThat(client.call(new Browse("tea", 1))).isZero();
+
+        try (ShardDriver before = ShardDriver.of(() -> Level12.of(new TableApplication(SCHEMA)), 2)) {
+            assertThatThrownBy(() -> before.apply(SCHEMA.encode(add))).hasStackTraceContaining("no date");
+        }
     }
 
     @Test

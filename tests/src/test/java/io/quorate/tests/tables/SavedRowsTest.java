@@ -19,6 +19,7 @@ import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.WriteConcern;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +41,10 @@ class SavedRowsTest {
 
         record Rename(String id, String name) implements Call<Long> {}
 
+        record SetPhone(String id, String kind, Phone phone) implements Call<Long> {}
+
         static final Schema SCHEMA = Schema.builder("cards", Call.class)
+                .command(SetPhone.class, (it, state) -> 0L)
                 .command(Save.class, (it, state) -> 0L)
                 .command(Rename.class, (it, state) -> 0L)
                 .build();
@@ -56,6 +60,8 @@ class SavedRowsTest {
 
     record Rename(String id, String name, Optional<String> note) implements Call<Long> {}
 
+    record SetPhone(String id, String kind, Phone phone) implements Call<Long> {}
+
     record Show(String id) implements Call<Card> {}
 
     private static final Table<Key, Card> CARDS = Table.of("cards", Key.class, Card.class);
@@ -66,7 +72,15 @@ class SavedRowsTest {
                 return state.revision();
             })
             .command(Rename.class, (it, state) -> {
-                state.put(CARDS, new Card(it.id(), it.name(), Map.of(), it.note()));
+                state.delete(CARDS, new Key(it.id()));
+                state.insert(CARDS, new Card(it.id(), it.name(), Map.of(), it.note()));
+                return state.revision();
+            })
+            .command(SetPhone.class, (it, state) -> {
+                Card card = state.get(CARDS, new Key(it.id())).orElseThrow();
+                Map<String, Phone> phones = new HashMap<>(card.phones());
+                phones.put(it.kind(), it.phone());
+                state.put(CARDS, new Card(it.id(), card.name(), phones, card.note()));
                 return state.revision();
             })
             .query(Show.class, (it, state) -> state.get(CARDS, new Key(it.id())).orElseThrow())
@@ -105,6 +119,17 @@ class SavedRowsTest {
         assertRefused(NOTED, OLD_SAVE, "note");
         assertRefused(MOBILE, OLD_SAVE, "mobile");
         assertRefused(NOTED, new Old.Rename("a", "Anne"), "note");
+    }
+
+    @Test
+    void anOldClientAddsAnElementButCannotEraseAFieldOfOne() {
+        Map<String, Phone> both = Map.of("home", new Phone("1", true), "work", new Phone("2", true));
+        assertRefused(new Card("a", "Ann", both, Optional.empty()), new Old.SetPhone("a", "home", new Old.Phone("1")), "mobile");
+
+        old.call(new Old.SetPhone("a", "fax", new Old.Phone("3")));
+        current.call(new SetPhone("a", "home", new Phone("1", false)));
+        assertThat(current.call(new Show("a")).phones().values())
+                .containsExactlyInAnyOrder(new Phone("1", false), new Phone("2", true), new Phone("3", false));
     }
 
     @Test

@@ -12,8 +12,8 @@ public interface ExternalState {
     /** Runs a change of both parts while nothing reads either. If it fails, the application's state is never used again. */
     <T> T change(Supplier<T> change);
 
-    /** Returns the application's digest, or empty if it has none. It may be called within a change. */
-    Optional<Bytes> digest();
+    /** Returns the digest by which replicas are compared, or empty if there is none. It may be called within a change. */
+    Optional<Bytes> comparedDigest();
 
     /** Tells the application's state the apply version, unless it knows it already. It is called within a change. */
     void useVersion(int applyVersion);

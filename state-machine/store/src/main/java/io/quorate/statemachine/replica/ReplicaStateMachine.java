@@ -475,7 +475,7 @@ public final class ReplicaStateMachine {
         List<AppendOutcome> outcomes = sequencer.apply(next.entries(), next.term(), this::applyAndReport, this::placed);
         check.applied(next.term(), new BatchOutcome(next.index(), LogRun.hash(next.entries()), digests.digest()));
         if (store instanceof ExternalState external) {
-            check.replayed(digests.digest(), external::digest);
+            check.replayed(digests.digest(), external::comparedDigest);
         }
         position = new Position(sequencer.applied(), next.term(), next.index(), sequencer.clusterTimeMillis());
         gathered.add(next);

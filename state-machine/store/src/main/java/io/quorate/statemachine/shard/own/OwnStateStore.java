@@ -269,6 +269,10 @@ public final class OwnStateStore implements StateStore, StagingStore, ExternalSt
     }
 
     @Override
+    public Optional<Bytes> comparedDigest() {
+        return lock.tryAlone(instance::comparedDigest).orElseThrow(lock::busy);
+    }
+
     public Optional<Bytes> digest() {
         return lock.tryAlone(() -> instance.state().digest()).orElseThrow(lock::busy);
     }
