@@ -17,6 +17,7 @@ import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.LogEntry;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,9 +60,15 @@ class FailingEntryTest {
             if (entry.lsn().value() == lsn && failuresLeft > 0) {
                 failuresLeft--;
                 transaction.put(Bytes.utf8("half"), Bytes.utf8("done"));
-                throw new IllegalStateException("as told");
+                return undeclared(lsn % 2 == 0 ? new IllegalStateException("as told") : new IOException("as told"));
             }
             return right.apply(entry, transaction);
+        }
+
+        /** Also throws a checked exception, as Kotlin does. */
+        @SuppressWarnings("unchecked")
+        private static <E extends Exception> ApplyResult undeclared(Exception failure) throws E {
+            throw (E) failure;
         }
 
         @Override

@@ -124,7 +124,10 @@ class SavedRowsTest {
     @Test
     void anOldClientAddsAnElementButCannotEraseAFieldOfOne() {
         Map<String, Phone> both = Map.of("home", new Phone("1", true), "work", new Phone("2", true));
-        assertRefused(new Card("a", "Ann", both, Optional.empty()), new Old.SetPhone("a", "home", new Old.Phone("1")), "mobile");
+        assertRefused(
+                new Card("a", "Ann", both, Optional.empty()),
+                new Old.SetPhone("a", "home", new Old.Phone("1")),
+                "mobile");
 
         old.call(new Old.SetPhone("a", "fax", new Old.Phone("3")));
         current.call(new SetPhone("a", "home", new Phone("1", false)));

@@ -642,7 +642,7 @@ public final class ReplicaStateMachine {
                 entryOutcomes.hadNoEffect(entry.lsn());
                 recentOutcomes.hadNoEffect(entry.lsn());
             }
-        } catch (RuntimeException | Error e) { // of the application
+        } catch (Exception | Error e) { // of the application, which may not declare a checked one
             rethrowDamage(e);
             throw new ApplyFailedException(application.name(), entry, e);
         }

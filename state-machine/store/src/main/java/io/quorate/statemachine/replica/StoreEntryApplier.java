@@ -166,7 +166,7 @@ public final class StoreEntryApplier implements EntryApplier {
         ApplyResult result;
         try {
             result = timers.apply(application, entry, transaction);
-        } catch (RuntimeException | Error e) { // of the application
+        } catch (Exception | Error e) { // of the application, which may not declare a checked one
             throw new ApplyFailedException(application.name(), entry, e);
         }
         if (result.refused()) {

@@ -127,7 +127,7 @@ public final class StoredMigration {
         Optional<Bytes> rest;
         try {
             rest = application.migrate(entry, from, rows).map(Bytes::compact);
-        } catch (RuntimeException | Error e) { // of the application
+        } catch (Exception | Error e) { // of the application, which may not declare a checked one
             throw new ApplyFailedException(application.name(), entry, e);
         }
         store(rest.isPresent() ? Stage.RUNNING : Stage.DONE, rest.orElse(Bytes.EMPTY));

@@ -164,7 +164,7 @@ public final class StoredOwnedKeys {
         }
         try {
             return application.trim(entry, keeps, next, rows).map(Bytes::compact);
-        } catch (RuntimeException | Error e) { // of the application
+        } catch (Exception | Error e) { // of the application, which may not declare a checked one
             throw new ApplyFailedException(application.name(), entry, e);
         }
     }

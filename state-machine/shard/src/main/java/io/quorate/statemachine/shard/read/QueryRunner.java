@@ -211,7 +211,7 @@ public final class QueryRunner {
         }
         try {
             return new Answered(waiting, application.apply(waiting.query()), null);
-        } catch (RuntimeException | Error failure) { // of the application: it fails that query, and no thread of ours
+        } catch (Exception | Error failure) { // of the application: it fails that query, and no thread of ours
             return new Answered(waiting, null, closed ? interrupted(failure) : failure);
         }
     }

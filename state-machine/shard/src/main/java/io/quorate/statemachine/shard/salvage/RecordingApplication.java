@@ -61,7 +61,7 @@ record RecordingApplication(Application application, SalvageLines lines, Set<Lsn
             return application.trim(entry, keeps, from, transaction);
         } catch (StateStoreException e) {
             throw e;
-        } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
+        } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
             if (ownState) {
                 failed.add(entry.lsn());
                 throw e;
@@ -82,7 +82,7 @@ record RecordingApplication(Application application, SalvageLines lines, Set<Lsn
             return application.migrate(entry, from, transaction);
         } catch (StateStoreException e) {
             throw e;
-        } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
+        } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
             if (ownState) {
                 failed.add(entry.lsn());
                 throw e;
@@ -105,7 +105,7 @@ record RecordingApplication(Application application, SalvageLines lines, Set<Lsn
             tookEffect = !result.refused() && application.tookEffect(result);
         } catch (StateStoreException e) {
             throw e; // The entry is not at fault, and a state without it would be wrong.
-        } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
+        } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
             if (ownState) {
                 failed.add(entry.lsn());
                 throw e;
