@@ -80,8 +80,17 @@ final class MessageQueue {
         return view.get(LIMITS).map(Limits.CODEC::decode).orElse(Limits.NONE);
     }
 
-    /** @param sender the name of the request whose handler sends it, or empty if an operator does */
-    static void add(
+    /** Adds a message that no handler sends. */
+    static void add(LogEntry entry, StateTransaction transaction, String sender, Id id, Bytes request) {
+        store(transaction, append(entry, transaction, QueueHead.of(transaction), sender, id, request));
+    }
+
+    /**
+     * Writes a message, and returns the head that the caller must {@link #store}.
+     *
+     * @param sender the name of the request whose bound it counts in, or empty
+     */
+    static QueueHead append(
             LogEntry entry,
             StateTransaction transaction,
             Optional<QueueHead> stored,
@@ -96,7 +105,7 @@ final class MessageQueue {
         }
         String counted = counting ? sender : "";
         Optional<Position> last = counting ? Optional.of(Position.of(message)) : Optional.empty();
-        store(transaction, head.plus(counted, 1, put(transaction, counted, message), last));
+        return head.plus(counted, 1, put(transaction, counted, message), last);
     }
 
     private static QueueHead current(LogEntry entry, StateTransaction transaction, Optional<QueueHead> stored) {
@@ -123,7 +132,7 @@ final class MessageQueue {
         return row.length();
     }
 
-    private static void store(StateTransaction transaction, QueueHead head) {
+    static void store(StateTransaction transaction, QueueHead head) {
         transaction.put(LedgerKeys.QUEUE_HEAD, head.encode());
     }
 
@@ -196,7 +205,7 @@ final class MessageQueue {
             Id id = new Id(Revisions.of(entry, transaction), i);
             // It needs a sender, because the rest of a replay may pass it too.
             String name = new TupleReader(undelivered.get(i)).string();
-            add(entry, transaction, QueueHead.of(transaction), name, id, undelivered.get(i));
+            add(entry, transaction, name, id, undelivered.get(i));
         }
     }
 

@@ -7,7 +7,6 @@ import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.messages.LedgerKeys;
-import io.quorate.tables.messages.QueueHead;
 import io.quorate.tables.wire.Counts.Load;
 import io.quorate.tables.wire.Messages.Id;
 import io.quorate.tables.wire.Messages.Refused;
@@ -140,8 +139,7 @@ final class RefusedMessages {
                 Bytes request = Refused.CODEC.decode(row.get()).request();
                 count(transaction, request, -1);
                 if (command.sendAgain()) {
-                    MessageQueue.add(
-                            entry, transaction, QueueHead.of(transaction), "", new Id(revision, found), request);
+                    MessageQueue.add(entry, transaction, "", new Id(revision, found), request);
                 }
                 found++;
             }

@@ -5,6 +5,7 @@ import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.messages.QueueHead;
 import io.quorate.tables.wire.Counts.Load;
 import io.quorate.tables.wire.Messages.Id;
+import io.quorate.tables.wire.Messages.Limits;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 
@@ -32,6 +33,8 @@ final class Sending {
     private final CommandContext context;
     private final StateTransaction transaction;
     private Optional<Load> loadBefore = Optional.empty();
+    private Optional<QueueHead> head = Optional.empty();
+    private Optional<Limits> limits = Optional.empty();
     private int messages;
     private long bytes;
 
@@ -46,8 +49,8 @@ final class Sending {
      * @throws Refusal if the command sends more than any queue takes
      */
     Optional<Objection> send(String name, Bytes request) {
-        Optional<QueueHead> head = QueueHead.of(transaction);
         if (loadBefore.isEmpty()) {
+            head = QueueHead.of(transaction);
             loadBefore = Optional.of(
                     head.map(queue -> queue.loadOf(context.request)).orElse(new Load(context.request, 0, 0)));
         }
@@ -57,29 +60,44 @@ final class Sending {
         if (objection.isEmpty()) {
             Id id = new Id(context.revision(transaction), messages++);
             bytes += request.length();
-            MessageQueue.add(context.entry, transaction, head, context.request, id, request);
+            head = Optional.of(MessageQueue.append(context.entry, transaction, head, context.request, id, request));
+            if (!MessageQueue.isCounting(transaction)) { // The digest of a long entry counts each write.
+                MessageQueue.store(transaction, head.get());
+            }
         }
         return objection;
     }
 
-    private Optional<Objection> objectionAtLevel12(QueueHead head, Bytes request) {
-        return isStalled(head, request) || !context.ofMessage && head.total().reaches(2)
+    /** Stores the queue's head once, after the handler has returned. */
+    void finish() {
+        if (messages > 0 && MessageQueue.isCounting(transaction)) {
+            MessageQueue.store(transaction, head.orElseThrow());
+        }
+    }
+
+    private Limits limits() {
+        limits = limits.or(() -> Optional.of(MessageQueue.limits(transaction)));
+        return limits.orElseThrow();
+    }
+
+    private Optional<Objection> objectionAtLevel12(QueueHead queue, Bytes request) {
+        return isStalled(queue, request) || !context.ofMessage && queue.total().reaches(2)
                 ? Optional.of(new Objection(
                         Shortage.STALLED, "the shard has too many undelivered messages; see 'quorate status'"))
                 : Optional.empty();
     }
 
-    private Optional<Objection> objection(QueueHead head, String name, Bytes request) {
+    private Optional<Objection> objection(QueueHead queue, String name, Bytes request) {
         if (messages >= MAX_MESSAGES_OF_COMMAND || bytes + request.length() > MAX_BYTES_OF_COMMAND) {
             throw Refusal.of(
                     Refusal.BAD_VALUE,
                     context.request + " sends more than " + MAX_MESSAGES_OF_COMMAND + " messages or "
                             + (MAX_BYTES_OF_COMMAND >> 20) + " MiB; send them in parts, for example from a timer");
-        } else if (head.blocked() && isBlocked(name, request)) {
+        } else if (queue.blocked() && isBlocked(name, request)) {
             return Optional.of(new Objection(
                     Shortage.HOPELESS,
                     "the receiver keeps too many refused " + name + " messages; see 'quorate tables refused'"));
-        } else if (isStalled(head, request)) {
+        } else if (isStalled(queue, request)) {
             return Optional.of(new Objection(
                     Shortage.STALLED, "the shard has too many undelivered messages; see 'quorate status'"));
         }
@@ -87,20 +105,19 @@ final class Sending {
         if (!loadBefore.orElseThrow().reaches(context.ofMessage && messages == 0 ? 3 : 2)) {
             return Optional.empty();
         }
-        boolean stalls = !MessageQueue.limits(transaction).stalled().isEmpty();
+        boolean stalls = !limits().stalled().isEmpty();
         return Optional.of(new Objection(
-                stalls ? Shortage.STALLED : head.overflowing() ? Shortage.HOPELESS : Shortage.FULL,
+                stalls ? Shortage.STALLED : queue.overflowing() ? Shortage.HOPELESS : Shortage.FULL,
                 context.request + " has sent too many messages that are not delivered yet; see 'quorate status'"));
     }
 
     private boolean isBlocked(String name, Bytes request) {
-        return MessageQueue.limits(transaction).blocked().stream()
+        return limits().blocked().stream()
                 .anyMatch(blocked -> blocked.request().equals(name) && goesTo(blocked.keys(), request));
     }
 
-    private boolean isStalled(QueueHead head, Bytes request) {
-        return head.total().reaches(1)
-                && MessageQueue.limits(transaction).stalled().stream().anyMatch(keys -> goesTo(keys, request));
+    private boolean isStalled(QueueHead queue, Bytes request) {
+        return queue.total().reaches(1) && limits().stalled().stream().anyMatch(keys -> goesTo(keys, request));
     }
 
     private static boolean goesTo(Bytes keys, Bytes request) {

@@ -182,8 +182,12 @@ public class TableApplication implements Application, Inspectable, MessageSender
             CommandContext context,
             StateTransaction transaction,
             KeyUse keys) {
-        Function<StateTransaction, Bytes> call =
-                state -> handler.run(request, new Writes(layout, context, state, keys, emitTimes));
+        Function<StateTransaction, Bytes> call = state -> {
+            Writes writes = new Writes(layout, context, state, keys, emitTimes);
+            Bytes result = handler.run(request, writes);
+            writes.sending.finish();
+            return result;
+        };
         return layout.has(Catalog.REFUSE_ON_EXCEPTION, transaction)
                 ? HandlerFailures.contain(handler.name(), context.entry, transaction, call)
                 : call.apply(transaction);

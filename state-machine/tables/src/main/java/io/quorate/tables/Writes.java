@@ -39,7 +39,7 @@ public final class Writes extends Reads {
     private final StateTransaction transaction;
     private final EmitTimes emitTimes;
     private final CommandContext context;
-    private final Sending sending;
+    final Sending sending;
     private long eventRevision;
     private int events;
 
