@@ -81,6 +81,32 @@ class StatusAdviceTest {
         assertThat(Advice.summary(down)).endsWith("`quorate " + last + "` (may give up data).");
     }
 
+    @ParameterizedTest
+    @CsvSource({"orders, 3, false", "orders, 1, true", "carts, 3, true"})
+    void noRecoveryIsAdvisedWhileAllReplicasOnlyApplyALongEntry(String busyShard, int busyNodes, boolean recovers) {
+        List<ObjectNode> nodes = IntStream.of(1, 2, 3)
+                .mapToObj(node -> up(node, replica("orders", node, 1).put("problem", "x")))
+                .toList();
+        nodes.subList(0, busyNodes).forEach(node -> node.putArray("findings")
+                .addObject()
+                .put("code", "thread_blocked")
+                .put("shard", busyShard)
+                .put("message", "x"));
+
+        ClusterFinding down = of(
+                        registered(1, 2, 3),
+                        shards(record("orders", "ACTIVE", 1, 2, 3)),
+                        nodes.get(0),
+                        nodes.get(1),
+                        nodes.get(2))
+                .status()
+                .findings()
+                .get(0);
+
+        assertThat(down.code()).isEqualTo(ClusterFinding.Code.SHARD_DOWN);
+        assertThat(Advice.summary(down).contains("quorate recover")).isEqualTo(recovers);
+    }
+
     @Test
     void aHaltedStandbyIsGivenWhatItLacksUnlessItsPrimaryIsLost() {
         ObjectNode standby =

@@ -58,6 +58,13 @@ final class DefaultActions {
                 inspect("If they keep following it, check the network between here and the leader's node."));
     }
 
+    /** Returns the steps for a shard whose replicas are all there, but wait for a call that has not returned. */
+    static List<NextAction> ofBlockedShard() {
+        return List.of(
+                WAIT.explained("Wait, because a large entry may take this long. A restart would only repeat it."),
+                inspect("If it does not end, repair the code or the device that thread_blocked names."));
+    }
+
     /** Returns the steps for a node that is known only by its address. It cannot be replaced, which takes a name. */
     static List<NextAction> ofUnnamedNode(Code code, String address) {
         return code == Code.NODE_DOWN

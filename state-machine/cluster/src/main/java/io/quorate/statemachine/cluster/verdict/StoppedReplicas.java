@@ -7,6 +7,7 @@ import io.quorate.topology.ShardId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -31,9 +32,20 @@ record StoppedReplicas(Map<String, NodeStatus> serving) {
         if (SlowNodes.followSilentLeader(shard)) {
             return DefaultActions.ofSilentLeader();
         }
+        if (isOnlyBlocked(shard)) {
+            return DefaultActions.ofBlockedShard();
+        }
         return isOnlyDamaged(shard)
                 ? DefaultActions.ofDamagedShard(shard.name())
                 : DefaultActions.of(Code.SHARD_DOWN, "", shard.name());
+    }
+
+    /** A long entry stops all replicas at once, although no node is lost. */
+    private boolean isOnlyBlocked(ShardCondition shard) {
+        Predicate<ShardCondition.Member> blocked = member ->
+                findingOn(member.node(), shard.name(), Code.THREAD_BLOCKED).isPresent();
+        return shard.members().stream().anyMatch(blocked)
+                && shard.members().stream().allMatch(blocked.or(ShardCondition.Member::works));
     }
 
     private boolean isOnlyDamaged(ShardCondition shard) {
@@ -44,9 +56,13 @@ record StoppedReplicas(Map<String, NodeStatus> serving) {
 
     /** Neither a repair nor a recovery mends such a replica, so its node's own finding says what to do. */
     Optional<ClusterFinding> differenceOn(String node, String shard) {
+        return findingOn(node, shard, Code.OUTCOME_DIFFERS);
+    }
+
+    private Optional<ClusterFinding> findingOn(String node, String shard, Code code) {
         return Stream.ofNullable(serving.get(node))
                 .flatMap(status -> status.findings().stream())
-                .filter(finding -> finding.code().equals(Code.OUTCOME_DIFFERS.toString())
+                .filter(finding -> finding.code().equals(code.toString())
                         && finding.shard().equals(shard))
                 .map(ClusterFinding::from)
                 .findFirst();
