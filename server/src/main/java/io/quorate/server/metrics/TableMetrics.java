@@ -25,8 +25,8 @@ final class TableMetrics {
                 "quorate_messages_pending", "Messages that the shard has yet to deliver.", ofShard);
         GaugeMetricFamily messageAge = new GaugeMetricFamily(
                 "quorate_messages_age_seconds", "The age of the oldest pending message.", ofShard);
-        GaugeMetricFamily refused = new GaugeMetricFamily(
-                "quorate_messages_refused", "Refused messages that the shard keeps, up to 10,000.", ofShard);
+        GaugeMetricFamily refused =
+                new GaugeMetricFamily("quorate_messages_refused", "Refused messages that the shard keeps.", ofShard);
         long nowMillis = System.currentTimeMillis();
         shards.stream()
                 .filter(shard -> shard.ordering() == Ordering.TOTAL)

@@ -115,10 +115,16 @@ final class RefusedMessages {
         }
     }
 
+    /** Those from before feature level 13 are in no sum, so only a bounded scan finds them. */
     static long count(StateView view) {
+        long[] summed = {0};
+        view.scanPrefix(LedgerKeys.REFUSED, (key, row) -> {
+            summed[0] += Load.CODEC.decode(row).messages();
+            return true;
+        });
         long[] count = {0};
         ALL.scan(view, (key, row) -> ++count[0] < MAX_COUNTED);
-        return count[0];
+        return count[0] < MAX_COUNTED ? count[0] : Math.max(summed[0], count[0]);
     }
 
     static RawPage page(StateView view, Optional<Bytes> after) {

@@ -26,7 +26,7 @@ public interface Inspectable {
      *
      * @param inUse true if the shard declares messages, or has ever sent or received one
      * @param oldestMillis the wall-clock time at which the oldest pending one was sent
-     * @param refused counted up to 10,000
+     * @param refused below feature level 13, counted only up to 10,000
      */
     record MessageCounts(boolean inUse, long pending, Optional<Long> oldestMillis, long refused) {
         public long ageSeconds(long nowMillis) {

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 public final class MessageAdmin {
     private static final int KEYS_PER_COMMAND = 256;
 
-    /** The undelivered messages of all shards, and the refused ones, of which each shard counts up to 10,000. */
+    /** The undelivered messages of all shards, and the refused ones. */
     public record Summary(long pending, long oldestAgeSeconds, long refused) {}
 
     /**
