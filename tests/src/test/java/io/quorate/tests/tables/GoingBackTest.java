@@ -250,7 +250,7 @@ class GoingBackTest {
         assertThat(route.reported)
                 .singleElement()
                 .asString()
-                .contains("a has gone back to before it sent 2 messages that b");
+                .contains("a has replayed its log with a build that does not send 2 messages that b");
         assertThat(route.audit()).isEmpty();
     }
 

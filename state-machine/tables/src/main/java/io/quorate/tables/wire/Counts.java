@@ -141,8 +141,10 @@ public final class Counts {
                         + ", which no longer keeps them; they were sent " + after + "up to "
                         + Instant.ofEpochMilli(toMillis);
             }
-            return from + " has gone back to before it sent " + (listed < count ? "up to " : "") + messages + " that "
-                    + to + " has applied";
+            String cause = sender.isEmpty()
+                    ? " has replayed its log with a build that does not send "
+                    : " has gone back to before it sent ";
+            return from + cause + (listed < count ? "up to " : "") + messages + " that " + to + " has applied";
         }
 
         /** Adds to the summary how an operator finds the messages. */

@@ -328,7 +328,11 @@ final class DefaultActions {
                         inspect(
                                 "If only some shards of the route have moved to another cluster, switch over the others too."));
             case MESSAGES_REFUSED ->
-                List.of(inspect("List them, and then send them again or discard them.", "tables", "refused", shard));
+                List.of(inspect(
+                        "List them, and then send them again or discard them. Their senders are refused while 100,000 or 64 MiB of one kind are kept.",
+                        "tables",
+                        "refused",
+                        shard));
             case ROW_INCOMPATIBLE ->
                 List.of(
                         inspect("If the row cannot be read or computed, correct the build before any upgrade."),
