@@ -151,6 +151,13 @@ class MessageBoundsTest {
     }
 
     @Test
+    void allRefusedMessagesAreCounted() {
+        route.call("ann", new Flood("ann", "zoe", Reply.FAIL, 10_007, ""));
+        drain();
+        assertThat(counts(B).refused()).isEqualTo(10_007);
+    }
+
+    @Test
     @Tag("faults")
     void aFanOutBeyondTheBoundStopsOnlyItsOwnRequestAndOneBeyondAnyQueueIsRefusedPermanently() {
         assertThat(flood("ann", "zoe", Reply.NOTHING, 2 * BOUND).value().utf8())
