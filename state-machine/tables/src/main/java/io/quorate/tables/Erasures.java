@@ -6,9 +6,11 @@ import io.quorate.tables.codec.TupleReader;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Keeps one command from erasing a field that its client does not know. Such a client leaves the field out of its request, and the handler
@@ -19,18 +21,52 @@ final class Erasures {
     private record Field(Class<?> record, String name) {}
 
     private final List<String> unknown = new ArrayList<>(0);
+    private final Set<Field> omitted = new HashSet<>();
     private final Map<Bytes, Map<Field, Integer>> ofDeleted = new HashMap<>();
 
     /** Returns what must observe the reading of the request. */
     FieldObserver observerOf(Handler<?, ?> handler) {
         return new FieldObserver() {
             @Override
-            public void omitted(String field, int since) {
-                if (since > handler.since() && !unknown.contains(field)) {
+            public void omitted(Class<?> record, String field, int since) {
+                if (since > handler.since() && omitted.add(new Field(record, field)) && !unknown.contains(field)) {
                     unknown.add(field);
                 }
             }
         };
+    }
+
+    /**
+     * Checks a message or a timer. Its handler could not tell an unknown field from a cleared one, so it must not carry on a row of the request.
+     *
+     * @throws Refusal if it has such a row, and the field is still unset
+     */
+    void checkForwarded(Layout layout, Handler<?, ?> handler, Bytes encoded, StateTransaction transaction) {
+        if (omitted.isEmpty()) {
+            return;
+        }
+        List<Field> unset = new ArrayList<>();
+        TupleReader in = new TupleReader(encoded);
+        in.skip();
+        handler.decode(in.observe(new FieldObserver() {
+            @Override
+            public void omitted(Class<?> record, String field, int since) {
+                if (omitted.contains(new Field(record, field)) && layout.isRow(record)) {
+                    unset.add(new Field(record, field));
+                }
+            }
+        }));
+        if (!unset.isEmpty()) {
+            throw refusal(unset.get(0), "could erase it through " + handler.name(), transaction);
+        }
+    }
+
+    private static Refusal refusal(Field field, String effect, StateTransaction transaction) {
+        transaction.forgetKeyIfRefused();
+        return Refusal.of(
+                Refusal.SCHEMA_MISMATCH,
+                "the request leaves out the field " + field.name() + ", and " + effect
+                        + "; use a client that knows the field, and in JSON give it even if it is empty");
     }
 
     /** Notes a deleted row, because a handler may replace a row by deleting and inserting it. */
@@ -55,12 +91,7 @@ final class Erasures {
         Map<Field, Integer> after = before.isEmpty() ? before : filled(stored, row);
         for (Map.Entry<Field, Integer> had : before.entrySet()) {
             if (after.getOrDefault(had.getKey(), 0) < had.getValue()) {
-                transaction.forgetKeyIfRefused();
-                throw Refusal.of(
-                        Refusal.SCHEMA_MISMATCH,
-                        "the request leaves out the field " + had.getKey().name() + ", and would erase it in "
-                                + stored.table()
-                                + "; use a client that knows the field, and in JSON give it even if it is empty");
+                throw refusal(had.getKey(), "would erase it in " + stored.table(), transaction);
             }
         }
     }

@@ -134,6 +134,10 @@ final class Layout {
         return indexes;
     }
 
+    boolean isRow(Class<?> record) {
+        return tables.keySet().stream().anyMatch(table -> table.rowType == record);
+    }
+
     /** The tables that have a backfill up to this version, by name. */
     List<StoredTable<?>> backfilled() {
         return tables.values().stream()

@@ -116,6 +116,7 @@ public final class Writes extends Reads {
         Bytes id = table.storeKey(key);
         Bytes routingKey = ownedRoutingKey(id, table.prefix);
         Bytes command = encoded("timer " + handler.name(), () -> handler.encode(request));
+        context.erasures.checkForwarded(layout, handler, command, transaction);
         if (transaction.get(id).isEmpty()) {
             throw Refusal.of(Refusal.BAD_VALUE, "a timer needs its row in " + table);
         } else if (!Handler.routingKeyOf(command).equals(routingKey)) {
@@ -171,6 +172,7 @@ public final class Writes extends Reads {
             throw layout.lacks("the request " + handler.name());
         }
         Bytes request = encoded("message " + handler.name(), () -> handler.encode(command));
+        context.erasures.checkForwarded(layout, handler, request, transaction);
         if (request.length() > MAX_MESSAGE_BYTES) {
             throw Refusal.of(Refusal.BAD_VALUE, "a message exceeds " + MAX_MESSAGE_BYTES + " bytes");
         }

@@ -43,8 +43,11 @@ class SavedRowsTest {
 
         record SetPhone(String id, String kind, Phone phone) implements Call<Long> {}
 
+        record Forward(String id, Card card, boolean whole) implements Call<Long> {}
+
         static final Schema SCHEMA = Schema.builder("cards", Call.class)
                 .command(SetPhone.class, (it, state) -> 0L)
+                .command(Forward.class, (it, state) -> 0L)
                 .command(Save.class, (it, state) -> 0L)
                 .command(Rename.class, (it, state) -> 0L)
                 .build();
@@ -61,6 +64,8 @@ class SavedRowsTest {
     record Rename(String id, String name, Optional<String> note) implements Call<Long> {}
 
     record SetPhone(String id, String kind, Phone phone) implements Call<Long> {}
+
+    record Forward(String id, Card card, boolean whole) implements Call<Long> {}
 
     record Show(String id) implements Call<Card> {}
 
@@ -81,6 +86,13 @@ class SavedRowsTest {
                 Map<String, Phone> phones = new HashMap<>(card.phones());
                 phones.put(it.kind(), it.phone());
                 state.put(CARDS, new Card(it.id(), card.name(), phones, card.note()));
+                return state.revision();
+            })
+            .command(Forward.class, (it, state) -> {
+                state.send(
+                        it.whole()
+                                ? new Save(it.id(), it.card())
+                                : new SetPhone(it.id(), "fax", new Phone("3", false)));
                 return state.revision();
             })
             .query(Show.class, (it, state) -> state.get(CARDS, new Key(it.id())).orElseThrow())
@@ -119,6 +131,19 @@ class SavedRowsTest {
         assertRefused(NOTED, OLD_SAVE, "note");
         assertRefused(MOBILE, OLD_SAVE, "mobile");
         assertRefused(NOTED, new Old.Rename("a", "Anne"), "note");
+    }
+
+    @Test
+    void anOldClientCannotForwardARowButItsOtherMessagesAndACurrentClientsRowArrive() {
+        assertRefused(NOTED, new Old.Forward("a", OLD_SAVE.card(), true), "note");
+
+        old.call(new Old.Forward("a", OLD_SAVE.card(), false));
+        shard.deliverMessages();
+        assertThat(current.call(new Show("a")).phones()).containsKey("fax");
+
+        current.call(new Forward("a", PLAIN, true));
+        shard.deliverMessages();
+        assertThat(current.call(new Show("a"))).isEqualTo(PLAIN);
     }
 
     @Test

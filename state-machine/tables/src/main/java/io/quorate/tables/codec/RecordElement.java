@@ -116,7 +116,7 @@ final class RecordElement extends Element.Nested {
                 boolean given = mode == Mode.KEY || in.hasNext();
                 values[i] = given ? components[i].read(in) : components[i].absent();
                 if (in.observer != null && !given) {
-                    in.observer.omitted(known.get(i).name(), since.get(i));
+                    in.observer.omitted(type, known.get(i).name(), since.get(i));
                 } else if (in.observer != null && !components[i].isZero(values[i])) {
                     in.observer.filled(type, known.get(i).name());
                 }
