@@ -81,8 +81,7 @@ class RecoverCommandTest {
                 .atMost(Duration.ofMinutes(1))
                 .until(() ->
                         CommandRun.of("archive", "verify", archive.toString()).status() == 0);
-        ok("archive stop orders --yes");
-        ok("restore copy --archive " + archive);
+        cluster.expect(ExitCode.PARTLY, "restore copy --archive " + archive); // The archive still runs.
         assertThat(ok("kv get copy early").out()).contains("kept");
     }
 

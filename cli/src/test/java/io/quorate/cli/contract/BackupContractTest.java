@@ -98,6 +98,8 @@ class BackupContractTest extends CopyContract {
 
         @Override
         public void damage() throws IOException {
+            // The run deletes its receipts in this directory after its commit.
+            eventually("the end of the run").until(() -> lastFinished() >= number);
             for (Path object : Image.filesIn(place.resolve("backup-" + number + "/data"))) {
                 Files.delete(object);
             }
