@@ -134,7 +134,7 @@ class DistantSidesTest extends SiteScenario {
         assertThat(original.neighbors().state()).isEqualTo(SideState.REPLACED);
     }
 
-    /** Whoever operates one shard can make its node send any family, including all that the node was told in return. */
+    /** The operator of one shard can make its node send any family, including all that the node was told in return. */
     @Test
     void aShardOfAnUnknownNameLearnsNoSecretAndFencesNothing() {
         ModelReplica standby = attach(original, b, SHARD);

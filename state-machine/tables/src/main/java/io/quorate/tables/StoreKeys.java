@@ -94,7 +94,7 @@ final class StoreKeys {
         return key.slice(offset, key.length() - offset);
     }
 
-    /** Reads the rows with a prefix, whoever owns them. A page's keys lack the prefix. */
+    /** Reads the rows with a prefix, also those of other shards. A page's keys lack the prefix. */
     static RawPage page(StateView view, Bytes prefix, Optional<Bytes> after, int limit, UnaryOperator<Bytes> value) {
         List<RawRow> rows = new ArrayList<>();
         long[] bytes = {0};
