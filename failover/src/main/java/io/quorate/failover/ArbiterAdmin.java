@@ -13,6 +13,7 @@ import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Lsn;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.Optional;
  * Manages the arbiters of one cluster's shards. The nodes of all three sites must run {@link Failover}. Methods block, fail with an
  * {@code AdminException}, and may be repeated after any failure.
  */
+@Stable
 public final class ArbiterAdmin {
     private final ClusterAdmin admin;
     private final ClusterCalls calls;

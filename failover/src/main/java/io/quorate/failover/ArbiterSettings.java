@@ -3,6 +3,7 @@ package io.quorate.failover;
 import io.quorate.failover.arbiter.core.GuardTerms;
 import io.quorate.failover.arbiter.core.RemoteShard;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -15,6 +16,7 @@ import java.util.Objects;
  * @param slot the name under which the standby is attached
  * @param promoteAfter the primary's silence, from 5 s to 24 h, after which the promotion begins
  */
+@Stable
 public record ArbiterSettings(List<String> addresses, ShardId shard, String slot, Duration promoteAfter) {
     public ArbiterSettings {
         addresses = RemoteShard.checked(addresses);

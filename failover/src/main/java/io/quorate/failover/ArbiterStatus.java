@@ -1,5 +1,6 @@
 package io.quorate.failover;
 
+import io.quorate.topology.api.Stable;
 import java.time.Duration;
 import java.util.List;
 
@@ -10,6 +11,7 @@ import java.util.List;
  * @param lagEntries on a standby, the least that a promotion would lose now; zero on a primary
  * @param problems what stands in the way of an automatic promotion; empty if any one site may be lost
  */
+@Stable
 public record ArbiterStatus(
         State state, ArbiterSettings settings, Duration silence, long lagEntries, List<String> problems) {
     /** The shard's part, and whether it takes writes. */

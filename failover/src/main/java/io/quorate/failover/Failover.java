@@ -12,6 +12,8 @@ import io.quorate.failover.rejoin.RejoinModule;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.io.Cleanup;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -21,8 +23,9 @@ import java.util.function.Consumer;
 
 /**
  * Runs health monitoring, failover and long operations on a node. Start one on every node of a cluster; {@code quorate node} does. It begins to work
- * when the node joins a cluster, and stops when it or the node is closed. Thread-safe. API: stable.
+ * when the node joins a cluster, and stops when it or the node is closed. Thread-safe.
  */
+@Stable
 public final class Failover implements AutoCloseable {
     private final QuorateNode node;
     private final HealthMonitor monitor;
@@ -83,6 +86,7 @@ public final class Failover implements AutoCloseable {
     }
 
     /** Returns the counts of this node's planner without blocking. */
+    @Internal
     public PlannerActivity activity() {
         return planner.activity();
     }

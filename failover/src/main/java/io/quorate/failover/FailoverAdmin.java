@@ -14,6 +14,8 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +24,9 @@ import java.util.function.UnaryOperator;
 
 /**
  * Configures and inspects a cluster's automatic failover. Methods block, can be repeated, and fail with an {@link AdminException}. Its
- * error is {@code UNSUPPORTED} if the metadata leader does not run {@link Failover}. Each change returns the new policy. API: stable.
+ * error is {@code UNSUPPORTED} if the metadata leader does not run {@link Failover}. Each change returns the new policy.
  */
+@Stable
 public final class FailoverAdmin {
     private final ClusterCalls calls;
     private final PolicyCalls planner;
@@ -88,11 +91,13 @@ public final class FailoverAdmin {
     }
 
     /** Returns what the planner would do now if failover were enabled and the cluster not in maintenance. Changes nothing. */
+    @Internal
     public FailoverPlan plan() {
         return planner.read(FailoverModule.PLAN, PolicyCalls.Query.of(0)).value();
     }
 
     /** Returns the newest decisions, oldest first. The cluster keeps 250 moves of leaders and 250 other decisions. */
+    @Internal
     public List<FailoverDecision> history(int limit) {
         if (limit < 1) {
             throw new IllegalArgumentException("limit < 1: " + limit);
@@ -107,6 +112,7 @@ public final class FailoverAdmin {
      * @param dryRun whether to change nothing, and report the moves that would be made
      * @throws AdminException {@code REFUSED} while the cluster is in maintenance
      */
+    @Internal
     public RebalanceReport rebalance(boolean dryRun, Consumer<String> progress) {
         RebalanceRun run = new RebalanceRun(calls, this, Memo.inMemory(), progress);
         return dryRun ? run.preview() : LocalRun.run(run, progress);

@@ -8,7 +8,7 @@ import io.quorate.failover.procedure.Submission;
 import io.quorate.failover.procedure.kinds.Reported;
 import java.util.List;
 
-/** Runs a {@link RebalanceRun}. It takes no lock, because the planner decides each move, and only one runs at a time. API: internal. */
+/** Runs a {@link RebalanceRun}. It takes no lock, because the planner decides each move, and only one runs at a time. */
 public final class RebalanceKind implements ProcedureKind<RebalanceOptions> {
     @Override
     public String name() {

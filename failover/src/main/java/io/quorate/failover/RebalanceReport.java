@@ -4,7 +4,7 @@ import io.quorate.failover.plan.ReplicaMove;
 import java.util.List;
 
 /**
- * The result of {@link FailoverAdmin#rebalance}. API: stable.
+ * The result of {@link FailoverAdmin#rebalance}.
  *
  * @param moves those that were made or, in a dry run, would be
  * @param problems what kept replicas from moving

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Spreads the voters over the nodes. Blocking; one thread owns it. API: internal.
+ * Spreads the voters over the nodes. Blocking; one thread owns it.
  *
  * <ol>
  *   <li>Ask the planner for a move. The planner finishes that move even after a crash of this procedure.

@@ -3,6 +3,7 @@ package io.quorate.server;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.prometheus.client.Collector.MetricFamilySamples;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
  * with the node's shards, and go when the server closes. While several servers share a registry, their series have the further tag
  * {@code quorate_node}. Thread-safe.
  */
+@Stable
 public final class QuorateMetrics implements MeterBinder, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuorateMetrics.class);
 

@@ -34,6 +34,7 @@ import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.io.Cleanup;
 import io.quorate.wal.resource.HeapShares;
@@ -63,6 +64,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>All its threads are daemons, so a program whose main method returns ends without closing it.
  */
+@Stable
 public final class QuorateServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuorateServer.class);
 

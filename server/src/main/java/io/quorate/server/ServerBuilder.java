@@ -7,6 +7,7 @@ import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.statemachine.net.library.Library;
 import io.quorate.statemachine.node.NodeBuilder;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.engine.ContextLoader;
 import io.quorate.wal.membership.MembershipPreset;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
  * Configures and starts a {@link QuorateServer}. HTTP and failover are off until they are switched on. Nothing is opened before {@link
  * #start}, which may be called again to restart a server that was closed. Not thread-safe.
  */
+@Stable
 public final class ServerBuilder {
     private static final Duration MIN_DRAIN = Duration.ofMillis(1);
     private static final Duration MAX_DRAIN = Duration.ofHours(1);

@@ -3,7 +3,5 @@
  * io.quorate.server.QuorateServer#builder}.
  *
  * <p>Guarantees: without TLS, HTTP is served on the loopback interface only; a start that fails leaves nothing open.
- *
- * <p>API: stable.
  */
 package io.quorate.server;

@@ -1,5 +1,6 @@
 package io.quorate.topology;
 
+import io.quorate.topology.api.Stable;
 import java.util.Objects;
 import java.util.UUID;
 
@@ -9,6 +10,7 @@ import java.util.UUID;
  *
  * @param value UUID that follows from who founded it, so that founding may be repeated; the nil UUID is refused, since it means "not yet in a cluster" on disk
  */
+@Stable
 public record ClusterId(UUID value) {
     public ClusterId {
         Objects.requireNonNull(value, "value");

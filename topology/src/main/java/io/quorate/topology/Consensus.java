@@ -1,5 +1,6 @@
 package io.quorate.topology;
 
+import io.quorate.topology.api.Stable;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,6 +11,7 @@ import java.util.TreeMap;
  * @param engine the engine's name, for example {@code raft}
  * @param options settings that only the engine interprets, sorted by name
  */
+@Stable
 public record Consensus(String engine, Map<String, String> options) {
     /** The default, and the engine of every shard that does not name one. */
     public static final Consensus RAFT = of("raft");

@@ -1,11 +1,14 @@
 package io.quorate.topology;
 
+import io.quorate.topology.api.Stable;
+
 /**
  * The life of a shard: raised each time that one of its name is made anew, as by a restore. A message or entry of a lower generation
  * changes nothing (fencing compares generation first, then epoch).
  *
  * @param value from 1
  */
+@Stable
 public record Generation(long value) implements Comparable<Generation> {
     /** The first life of a shard. */
     public static final Generation FIRST = new Generation(1);

@@ -1,5 +1,6 @@
 package io.quorate.topology;
 
+import io.quorate.topology.api.Stable;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
@@ -10,6 +11,7 @@ import java.util.regex.Pattern;
  *
  * @param value any 64-bit number but zero
  */
+@Stable
 public record Incarnation(long value) {
     private static final Pattern HEX = Pattern.compile("[0-9a-f]{16}");
 

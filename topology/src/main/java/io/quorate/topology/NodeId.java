@@ -1,10 +1,13 @@
 package io.quorate.topology;
 
+import io.quorate.topology.api.Stable;
+
 /**
  * Name of a node: a process with a data directory and an address. Unique within a cluster.
  *
  * @param value 1 to 63 lower-case letters, digits or dashes
  */
+@Stable
 public record NodeId(String value) implements Comparable<NodeId> {
     public NodeId {
         Names.check("node", value);

@@ -1,5 +1,6 @@
 package io.quorate.topology;
 
+import io.quorate.topology.api.Stable;
 import java.util.Objects;
 
 /**
@@ -9,6 +10,7 @@ import java.util.Objects;
  * @param address {@code host:port} at which the node serves consensus and clients
  * @param role what it does in the shard
  */
+@Stable
 public record Peer(PeerId id, String address, Role role) {
     public Peer {
         Objects.requireNonNull(id, "id");

@@ -1,5 +1,6 @@
 package io.quorate.topology;
 
+import io.quorate.topology.api.Stable;
 import java.util.Objects;
 
 /**
@@ -8,6 +9,7 @@ import java.util.Objects;
  * @param node the node
  * @param incarnation of the node's data directory
  */
+@Stable
 public record PeerId(NodeId node, Incarnation incarnation) implements Comparable<PeerId> {
     public PeerId {
         Objects.requireNonNull(node, "node");

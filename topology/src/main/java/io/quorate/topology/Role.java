@@ -1,6 +1,9 @@
 package io.quorate.topology;
 
+import io.quorate.topology.api.Stable;
+
 /** What a peer does in a shard. */
+@Stable
 public enum Role {
     /** Votes, keeps the log and holds the data. */
     VOTER(true, true),

@@ -1,5 +1,6 @@
 package io.quorate.topology;
 
+import io.quorate.topology.api.Stable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,6 +22,7 @@ import java.util.UUID;
  * @param peers members at creation, at least one of them with a vote; no node twice
  * @param consensus the engine that replicates it
  */
+@Stable
 public record ShardDescriptor(
         ClusterId cluster,
         ShardId shard,

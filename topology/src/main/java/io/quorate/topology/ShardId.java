@@ -1,10 +1,13 @@
 package io.quorate.topology;
 
+import io.quorate.topology.api.Stable;
+
 /**
  * Name of a shard, the unit of replication: one consensus group. Unique within a cluster at a time.
  *
  * @param value 1 to 63 lower-case letters, digits or dashes
  */
+@Stable
 public record ShardId(String value) implements Comparable<ShardId> {
     /** The cluster's own shard, which knows all others and the nodes. */
     public static final ShardId METADATA = new ShardId("meta");

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Runs an {@link AbandonProcedure}, for {@code restore --abort}. API: internal. */
+/** Runs an {@link AbandonProcedure}, for {@code restore --abort}. */
 public final class AbandonKind implements ProcedureKind<Abandon> {
     private static final String NAME = "restore-abort";
 

@@ -3,6 +3,7 @@ package io.quorate.failover.backup;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param gaps what the backup may lack; empty if it is complete, and in backups of release 0.3
  * @param provenRoutes the routes whose shards exchange messages, and were copied so that each message is either applied or pending
  */
+@Stable
 public record BackupInfo(
         int number,
         ClusterId cluster,

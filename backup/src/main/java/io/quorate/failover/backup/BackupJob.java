@@ -17,7 +17,6 @@ import java.util.function.Supplier;
 /**
  * A backup or a restore at a place that the caller has opened with its own files, credentials and key. The cluster may run it only if its
  * nodes prove that they see the same storage and have the same key: they read the caller's marker, or the same manifest. Blocking.
- * API: internal.
  */
 public final class BackupJob {
     private static final Set<AdminError> OBSTACLES =

@@ -9,7 +9,6 @@ import java.util.UUID;
 
 /**
  * Runs a {@link BackupProcedure}. It locks no shard, because a backup only reads, and copies a shard again if that changes its role.
- * API: internal.
  */
 public final class BackupKind implements ProcedureKind<BackupKind.Arguments> {
     public static final String NAME = "backup";

@@ -1,5 +1,6 @@
 package io.quorate.failover.backup;
 
+import io.quorate.topology.api.Stable;
 import java.time.Duration;
 
 /**
@@ -9,6 +10,7 @@ import java.time.Duration;
  * @param every the time between the starts of two backups, from 1 s to 366 days
  * @param keep how many scheduled backups stay, from 1 to 10,000; others stay while they are in use, or no later one has all their writes
  */
+@Stable
 public record BackupSchedule(String place, Duration every, int keep) {
     /** The period of the command and of HTTP, unless the caller names one. */
     public static final Duration DEFAULT_EVERY = Duration.ofHours(1);

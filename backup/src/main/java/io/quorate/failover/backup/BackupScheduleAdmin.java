@@ -9,6 +9,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
  * Sets, shows and removes a cluster's backup schedule, of which there is at most one. Methods block, can be repeated, and fail with an
  * {@link AdminException}. Its error is {@code UNSUPPORTED} if a node that is asked runs no {@link BackupScheduler}.
  */
+@Stable
 public final class BackupScheduleAdmin {
     private final ClusterAdmin admin;
     private final ClusterCalls calls;

@@ -2,12 +2,14 @@ package io.quorate.failover.backup;
 
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.topology.api.Stable;
 import java.util.Optional;
 
 /**
  * Runs the cluster's backup schedule while its node leads the metadata shard, and gives backups and restores in the cluster their places. Start one on every node; {@code QuorateServer} does. It
  * stops when it or the node is closed. Thread-safe.
  */
+@Stable
 public final class BackupScheduler implements AutoCloseable {
     private final ScheduleModule module;
     private final Runnable detach;

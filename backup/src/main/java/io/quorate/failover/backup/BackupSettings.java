@@ -1,5 +1,7 @@
 package io.quorate.failover.backup;
 
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.archive.AllowedPlaces;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
@@ -17,7 +19,9 @@ import java.util.function.Function;
  * @param stores opens an allowed place with the node's own endpoint and credentials, and does not encrypt
  * @param key the AES key of 16, 24 or 32 bytes that encrypts the backups
  */
-public record BackupSettings(List<String> places, Function<String, ArchiveStore> stores, Optional<Bytes> key) {
+@Stable
+public record BackupSettings(
+        List<String> places, @Internal Function<String, ArchiveStore> stores, Optional<Bytes> key) {
     /** Allows no place. */
     public static final BackupSettings NONE = directories(List.of());
 

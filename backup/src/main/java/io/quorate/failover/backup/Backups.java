@@ -4,6 +4,8 @@ import io.quorate.failover.backup.BackupException.Reason;
 import io.quorate.failover.procedure.LocalRun;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
 import io.quorate.wal.log.Bytes;
@@ -25,6 +27,7 @@ import java.util.Optional;
  * <p>The methods block, and run in the caller's process. They throw a {@link BackupException} about the place or a backup, and an {@link
  * io.quorate.statemachine.service.AdminException} about the cluster. {@code OperationsAdmin} lets the cluster do the work instead. Immutable.
  */
+@Stable
 public final class Backups {
     private final ArchiveStore store;
     private final Optional<Bytes> key;
@@ -42,6 +45,7 @@ public final class Backups {
     }
 
     /** Returns the backups in a store that does not encrypt, such as an {@code S3ArchiveStore}. */
+    @Internal
     public static Backups in(ArchiveStore store) {
         return new Backups(store, Optional.empty(), BackupListener.NONE);
     }
@@ -51,6 +55,7 @@ public final class Backups {
         return new Backups(store, Optional.of(BackupFolder.checkKey(aesKey)), listener);
     }
 
+    @Internal
     public Backups withListener(BackupListener progress) {
         return new Backups(store, key, progress);
     }
@@ -75,6 +80,7 @@ public final class Backups {
     }
 
     /** As {@link #list}, with what is known of each backup. It checks whether the objects are there, but reads only the manifests. */
+    @Internal
     public List<BackupCondition> inspect() {
         try {
             return place(report()).inspect(System.currentTimeMillis());

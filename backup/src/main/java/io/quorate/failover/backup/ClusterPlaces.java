@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks the nodes about a place, and prepares operations on it. Blocking. Its errors are {@code REFUSED}, {@code UNKNOWN_BACKUP}, and
- * {@code UNSUPPORTED} for a node that runs no {@link BackupScheduler}. API: internal.
+ * {@code UNSUPPORTED} for a node that runs no {@link BackupScheduler}.
  */
 public final class ClusterPlaces {
     private static final Logger log = LoggerFactory.getLogger(ClusterPlaces.class);

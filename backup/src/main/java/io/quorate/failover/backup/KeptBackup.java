@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A scheduled backup, as the metadata leader last saw it. API: internal.
+ * A scheduled backup, as the metadata leader last saw it.
  *
  * @param lastCopyOf as in {@link BackupCondition}
  */

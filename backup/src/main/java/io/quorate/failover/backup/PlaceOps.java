@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** What a node does with a place that an operator names. Each is {@code REFUSED} unless the node allows the place. API: internal. */
+/** What a node does with a place that an operator names. Each is {@code REFUSED} unless the node allows the place. */
 @SuppressWarnings("checkstyle:MissingJavadocType") // The operation that uses a record explains it.
 public final class PlaceOps {
     /** Only looks at the node's configuration. */

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a {@link RestoreProcedure}. API: internal. */
+/** Runs a {@link RestoreProcedure}. */
 public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
     public static final String NAME = "restore";
 

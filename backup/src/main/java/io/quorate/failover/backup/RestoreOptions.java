@@ -1,6 +1,7 @@
 package io.quorate.failover.backup;
 
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param independent whether to leave out the lineage, so that the shards neither fence nor are fenced by those of other clusters
  * @param name another name for the only one of {@code shards}. Such a copy is always independent, takes writes, and can run beside its original
  */
+@Stable
 public record RestoreOptions(
         List<ShardId> shards, boolean files, boolean nodesMayRead, boolean independent, Optional<ShardId> name) {
     /** Restores everything, and sends it to the nodes from the caller. */

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * What the operator has last said about the schedule. Each node and each backup keep a copy, which outlives the metadata. API: internal.
+ * What the operator has last said about the schedule. Each node and each backup keep a copy, which outlives the metadata.
  *
  * @param millis when it was said; each declaration of a cluster has a higher value than the one before
  * @param wanted empty after the schedule was removed

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What a cluster or a node knows of the schedule beyond its stable {@link ScheduleStatus}. API: internal. */
+/** What a cluster or a node knows of the schedule beyond its stable {@link ScheduleStatus}. */
 public final class ScheduleDetails {
     /** @param backups the latest of the scheduled ones, the oldest first */
     public record Overview(ScheduleStatus status, List<KeptBackup> backups) {}

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * The metadata's document {@code backup/ledger}: what the cluster knows beyond its {@link StoredSchedule}. Release 0.4 would drop unknown
- * fields from that one, and leaves this one alone. Pure. API: internal.
+ * fields from that one, and leaves this one alone. Pure.
  *
  * @param declaredMillis that of the latest {@link ScheduleDeclaration}
  * @param series that of the next backup

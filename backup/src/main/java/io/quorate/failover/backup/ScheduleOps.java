@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The operations of {@code quorate backup schedule}. All but {@link #CHECK} and {@link #KEEP} go to the metadata leader. API: internal. */
+/** The operations of {@code quorate backup schedule}. All but {@link #CHECK} and {@link #KEEP} go to the metadata leader. */
 @SuppressWarnings("checkstyle:MissingJavadocType") // The operation that uses a record explains it.
 public final class ScheduleOps {
     /** Checks that the place is allowed and usable, and writes the marker into it. The cluster does not change. */

@@ -1,5 +1,6 @@
 package io.quorate.failover.backup;
 
+import io.quorate.topology.api.Stable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param next when the next run is due; it is in the past while a run lasts
  * @param problems why the latest run failed, or else its warnings
  */
+@Stable
 public record ScheduleStatus(
         BackupSchedule schedule,
         Optional<Integer> lastNumber,

@@ -11,7 +11,7 @@ import java.util.UUID;
 
 /**
  * The metadata's document {@code backup/schedule}, which decides when a run is due. It holds no credentials and no key. Times are those
- * of the metadata leaders' wall clocks. Pure. API: internal.
+ * of the metadata leaders' wall clocks. Pure.
  *
  * @param id names the marker by which a node recognizes the place
  * @param sinceMillis when backups to this place were first scheduled

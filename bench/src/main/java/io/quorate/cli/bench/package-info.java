@@ -3,6 +3,6 @@
  *
  * <p>Packages, in the direction of use: {@code system} (what is measured, as ports), {@code load} (generators), {@code measure} (one
  * run, and the comparison of several), {@code report} (text, JSON, page), {@code ratis} (the baseline), and this one, which
- * puts them together for a command. API: internal.
+ * puts them together for a command.
  */
 package io.quorate.cli.bench;

@@ -1,2 +1,2 @@
-/** The ledger, which is the standard load of the benchmarks. Every daemon can host it. API: internal. */
+/** The ledger, which is the standard load of the benchmarks. Every daemon can host it. */
 package io.quorate.cli.ledger;

@@ -3,7 +3,5 @@
  *
  * <p>Guarantees: a spelling with one possible meaning is accepted. Any other is refused with an {@link
  * java.lang.IllegalArgumentException} that names the value and says what to write instead.
- *
- * <p>API: internal.
  */
 package io.quorate.cli.setting;

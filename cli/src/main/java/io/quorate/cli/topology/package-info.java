@@ -1,2 +1,2 @@
-/** The topology of a cluster as a file that people write and read. API: internal, the file format is stable. */
+/** The topology of a cluster as a file that people write and read. The file format is stable. */
 package io.quorate.cli.topology;

@@ -1,4 +1,4 @@
 /**
- * Files that people write: YAML, of which JSON is a part, with every problem told at once and by its line. API: internal.
+ * Files that people write: YAML, of which JSON is a part, with every problem told at once and by its line.
  */
 package io.quorate.cli.yaml;

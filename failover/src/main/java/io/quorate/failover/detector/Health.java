@@ -1,6 +1,9 @@
 package io.quorate.failover.detector;
 
-/** The state of a node or replica in the eyes of one observer. API: stable. */
+import io.quorate.topology.api.Stable;
+
+/** The state of a node or replica in the eyes of one observer. */
+@Stable
 public enum Health {
     /** The observer lacks evidence. Do not count on it, and do not replace it. */
     UNKNOWN,

@@ -1,6 +1,9 @@
 package io.quorate.failover.detector;
 
-/** Why a node or replica is in its state. Later versions may add causes. API: stable. */
+import io.quorate.topology.api.Stable;
+
+/** Why a node or replica is in its state. Later versions may add causes. */
+@Stable
 public enum HealthCause {
     /** It is healthy. */
     NONE,

@@ -2,6 +2,7 @@ package io.quorate.failover.detector;
 
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,7 @@ import java.util.Optional;
 
 /**
  * What one node believes about the cluster. A node with a replica of the metadata shard observes all nodes; any other node observes
- * those with which it shares a shard. API: stable.
+ * those with which it shares a shard.
  *
  * @param nowMillis the observer's own clock, which starts at 0 and leaves out its pauses and clock jumps
  * @param trustsTimers false for a few seconds after the observer has started or was paused, or its clock has jumped
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param nodes in the order of their ids, with the observer among them
  * @param shards all that these nodes serve
  */
+@Stable
 public record HealthReport(
         PeerId observer,
         long nowMillis,

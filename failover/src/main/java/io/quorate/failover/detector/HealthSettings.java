@@ -1,10 +1,11 @@
 package io.quorate.failover.detector;
 
+import io.quorate.topology.api.Stable;
 import java.time.Duration;
 import java.util.Objects;
 
 /**
- * The timings of a health monitor, each from 1 ms to one hour. All nodes of a cluster should use the same. API: stable.
+ * The timings of a health monitor, each from 1 ms to one hour. All nodes of a cluster should use the same.
  *
  * @param pollInterval how often each node is polled; at least 20 ms
  * @param toleratedPause how late an answer may be without raising any suspicion; at least two poll intervals
@@ -13,6 +14,7 @@ import java.util.Objects;
  * @param slowFsync a disk that syncs faster than this is never called slow
  * @param diskTimeout a node whose fsync hangs or fails for this long is {@link Health#FAILED}
  */
+@Stable
 public record HealthSettings(
         Duration pollInterval,
         Duration toleratedPause,

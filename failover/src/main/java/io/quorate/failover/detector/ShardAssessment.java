@@ -3,15 +3,17 @@ package io.quorate.failover.detector;
 import io.quorate.topology.Generation;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The newest generation of a shard that a node has reported. It may be a second or two old. API: stable.
+ * The newest generation of a shard that a node has reported. It may be a second or two old.
  *
  * @param leader the replica that claims to lead in the newest epoch, if its node answers; empty for a gossip shard
  * @param replicas the members as the leader knows them, or else as the most current replica does
  */
+@Stable
 public record ShardAssessment(
         ShardId shard, Generation generation, Optional<PeerId> leader, List<ReplicaAssessment> replicas) {
     public ShardAssessment {

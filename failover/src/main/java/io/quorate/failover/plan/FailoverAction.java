@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One change that the planner has chosen. API: stable.
+ * One change that the planner has chosen.
  *
  * @param peer the leader, member or node that the change is about
  * @param shard empty if the change is about a whole node

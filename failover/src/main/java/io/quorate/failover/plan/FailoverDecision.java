@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * An action that was begun, and its result. API: stable.
+ * An action that was begun, and its result.
  *
  * @param id grows with each decision that the cluster records
  * @param planner the node that took the decision

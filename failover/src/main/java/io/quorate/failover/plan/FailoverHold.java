@@ -3,7 +3,7 @@ package io.quorate.failover.plan;
 import java.util.List;
 
 /**
- * Why the planner does not act on something that is wrong. API: stable.
+ * Why the planner does not act on something that is wrong.
  *
  * @param subject {@code cluster}, {@code shard NAME} or {@code node NAME}
  * @param candidates the first eight nodes that were considered and rejected

@@ -3,7 +3,7 @@ package io.quorate.failover.plan;
 import java.util.List;
 
 /**
- * The result of one observation. API: stable.
+ * The result of one observation.
  *
  * @param actions what should be running, whether it has begun or not; at most one for each subject
  */

@@ -2,6 +2,7 @@ package io.quorate.failover.plan;
 
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Zones;
+import io.quorate.topology.api.Stable;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What operators allow automatic failover to do. API: stable.
+ * What operators allow automatic failover to do.
  *
  * @param paused whether the whole cluster is in maintenance
  * @param replaceAfter for how long a member must have failed before it is replaced; from one second to 365 days
@@ -20,6 +21,7 @@ import java.util.TreeSet;
  * @param maintenance the nodes that are not replaced, are not chosen as replacements, and do not lead
  * @param rebalance whether replicas are kept spread over the nodes
  */
+@Stable
 public record FailoverPolicy(
         boolean enabled,
         boolean paused,

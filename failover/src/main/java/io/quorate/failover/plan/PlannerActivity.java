@@ -3,7 +3,7 @@ package io.quorate.failover.plan;
 import java.util.Map;
 
 /**
- * What the planner on one node is doing, and what it has done since the node started. The maps omit zeros. API: stable.
+ * What the planner on one node is doing, and what it has done since the node started. The maps omit zeros.
  *
  * @param active whether the node leads the metadata shard, and failover is enabled and not paused
  * @param running the number of changes in progress

@@ -3,7 +3,7 @@ package io.quorate.failover.plan;
 import io.quorate.topology.NodeId;
 
 /**
- * A node that the planner considered for a change. API: stable.
+ * A node that the planner considered for a change.
  *
  * @param note what determined its rank, or why it is not eligible
  */

@@ -4,7 +4,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 
 /**
- * A voter of a shard that goes to another node. API: stable.
+ * A voter of a shard that goes to another node.
  *
  * @param sizeBytes the size of the shard's newest checkpoint
  */

@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The configuration that the planner saw, on which its change is conditional. API: stable.
+ * The configuration that the planner saw, on which its change is conditional.
  *
  * @param members in the order of their ids
  */

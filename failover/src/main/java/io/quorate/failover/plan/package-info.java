@@ -1,7 +1,5 @@
 /**
  * Decides which leaders move and which members are replaced: at most one change for each shard and node at a time. Pure: time enters
  * with the health report.
- *
- * <p>API: internal. The types that operators see are marked stable.
  */
 package io.quorate.failover.plan;

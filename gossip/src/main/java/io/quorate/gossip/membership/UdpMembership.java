@@ -3,6 +3,7 @@ package io.quorate.gossip.membership;
 import io.quorate.gossip.swim.SwimSettings;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
@@ -17,6 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs a member without a node, over UDP. Every datagram is encrypted and authenticated with a key that all members share. */
+@Stable
 public final class UdpMembership {
     private static final Logger log = LoggerFactory.getLogger(UdpMembership.class);
     private static final int DATAGRAM_BYTES = 1400;

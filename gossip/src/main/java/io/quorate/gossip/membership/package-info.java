@@ -1,7 +1,5 @@
 /**
  * The shell around SWIM: its wire format, its thread and its listeners. A node runs it over its own port; {@link
  * io.quorate.gossip.membership.UdpMembership} runs it alone.
- *
- * <p>API: internal, but for {@link io.quorate.gossip.membership.UdpMembership}.
  */
 package io.quorate.gossip.membership;

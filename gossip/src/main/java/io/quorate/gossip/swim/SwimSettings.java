@@ -1,5 +1,6 @@
 package io.quorate.gossip.swim;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.membership.MembershipPreset;
 import java.time.Duration;
 
@@ -15,6 +16,7 @@ import java.time.Duration;
  * @param retention how long a member that is dead or has left stays in the table
  * @param lifeguard whether local health, confirmed suspicions and the buddy system are on; turn them off only to measure them
  */
+@Stable
 public record SwimSettings(
         Duration period,
         Duration probeTimeout,

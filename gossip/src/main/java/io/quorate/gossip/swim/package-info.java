@@ -1,6 +1,4 @@
 /**
  * SWIM with Lifeguard as pure steps: events go in, messages and changes come out. {@link io.quorate.gossip.swim.SwimCore} is the entry.
- *
- * <p>API: internal, but for {@link io.quorate.gossip.swim.SwimSettings}.
  */
 package io.quorate.gossip.swim;

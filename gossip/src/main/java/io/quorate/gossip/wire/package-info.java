@@ -1,6 +1,4 @@
 /**
  * The binary form of the messages between the replicas of a multi-master shard. A packet is decoded whole or refused by name.
- *
- * <p>API: internal.
  */
 package io.quorate.gossip.wire;

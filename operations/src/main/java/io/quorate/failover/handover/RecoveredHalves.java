@@ -19,7 +19,7 @@ import java.util.List;
 
 /**
  * Promotes the halves of a finished split again after a recovery has lost their promotion. The recovery only marks the split as unfinished,
- * so that {@code status} reports it; the operator repeats the split. Blocking. API: internal.
+ * so that {@code status} reports it; the operator repeats the split. Blocking.
  */
 public final class RecoveredHalves {
     private RecoveredHalves() {}

@@ -22,6 +22,8 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -31,6 +33,7 @@ import java.util.function.Consumer;
  * Methods block, and fail with an {@link AdminException}. Its error is {@code UNSUPPORTED} if the metadata leader does not run
  * {@code Failover}, and {@code UNKNOWN_OPERATION_ID} for an operation that the cluster does not know.
  */
+@Stable
 public final class OperationsAdmin {
     static final long DEFAULT_PAUSE_MILLIS = 10_000;
 
@@ -71,6 +74,7 @@ public final class OperationsAdmin {
      * @throws AdminException {@code NEEDS_CALLER} unless the standby's cluster accepts both the metadata leader and the caller as
      *     operators
      */
+    @Internal
     public OperationStatus startSwitchover(SwitchoverOptions options) {
         return start(SwitchoverOptions.KIND, options);
     }
@@ -107,6 +111,7 @@ public final class OperationsAdmin {
      *
      * @throws AdminException {@code REFUSED} if the shard needs no rejoin
      */
+    @Internal
     public RejoinPreview previewRejoin(ShardId shard) {
         try {
             return RejoinPreparation.preview(admin, shard);
@@ -121,6 +126,7 @@ public final class OperationsAdmin {
      *
      * @param notes hears which protection ends, and any doubt about where the logs differ
      */
+    @Internal
     public OperationStatus startRejoin(RejoinOptions options, Consumer<String> notes) {
         try {
             return start(
@@ -138,6 +144,7 @@ public final class OperationsAdmin {
      * @throws AdminException {@code OPERATION_RUNNING} if the node is being drained, or replaced by another; {@code FEATURE_LEVEL} below
      *     level 10; what {@code NodeEvacuation.replaceWith} refuses
      */
+    @Internal
     public OperationStatus startReplace(ReplaceOptions options) {
         return start(ReplaceOptions.KIND, options);
     }
@@ -148,6 +155,7 @@ public final class OperationsAdmin {
     }
 
     /** Starts to refill what is damaged or missing. No other operation excludes it. Its report is a {@link RepairReport}. */
+    @Internal
     public OperationStatus startRepair(RepairOptions options) {
         return start(RepairOptions.KIND, options);
     }
@@ -157,6 +165,7 @@ public final class OperationsAdmin {
      *
      * @throws AdminException {@code REFUSED} while the cluster is in maintenance
      */
+    @Internal
     public OperationStatus startRebalance(RebalanceOptions options) {
         return start(RebalanceOptions.KIND, options);
     }

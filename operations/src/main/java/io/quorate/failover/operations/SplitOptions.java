@@ -1,6 +1,7 @@
 package io.quorate.failover.operations;
 
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param archives for an archived shard, the absolute path or {@code s3://} location under which the halves are archived
  * @param maxPauseMillis how long to wait for the last entries before the shard takes writes again
  */
+@Stable
 public record SplitOptions(
         ShardId shard,
         List<ShardId> halves,

@@ -10,6 +10,7 @@ import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
  *
  * <p>Calls block, and fail with an {@link AdminException}. After any failure or crash, plan and recover again with the same nodes.
  */
+@Stable
 public final class ClusterRecovery {
     private final ClusterAdmin admin;
     private final Consumer<String> progress;

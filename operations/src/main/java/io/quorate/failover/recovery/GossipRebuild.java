@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 
 /**
  * Brings back a gossip shard that has no undamaged replica. One replica gets a log that is combined from the intact parts of all, and a
- * repair refills the others from it. Every damaged replica stays set aside. Calls block. API: internal.
+ * repair refills the others from it. Every damaged replica stays set aside. Calls block.
  */
 public final class GossipRebuild {
     /**

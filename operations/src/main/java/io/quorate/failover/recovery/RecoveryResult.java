@@ -3,6 +3,7 @@ package io.quorate.failover.recovery;
 import io.quorate.failover.recovery.plan.RecoveryPlan;
 import io.quorate.failover.recovery.plan.ShardRecovery;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Lsn;
 import java.util.Map;
 
@@ -13,6 +14,7 @@ import java.util.Map;
  * @param rebuilt the shards that began a new generation in this call, not in an interrupted one before it
  * @param failures why a shard is not done; the recovery may be repeated for these
  */
+@Stable
 public record RecoveryResult(RecoveryPlan plan, Map<ShardId, Rebuilt> rebuilt, Map<ShardId, String> failures) {
     /**
      * Where a shard's new generation begins.

@@ -6,6 +6,8 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -19,6 +21,7 @@ import java.util.function.Consumer;
  * The replicas that a cluster's nodes have set aside because they may hold writes that the cluster lacks. Methods block, and fail with an
  * {@link AdminException}. Its error is {@code UNKNOWN_REPLICA} for an id that no node knows.
  */
+@Stable
 public final class SalvageAdmin {
     /**
      * A replica that was set aside.
@@ -74,6 +77,7 @@ public final class SalvageAdmin {
     }
 
     /** Plans to rebuild a shard that cannot be repaired because too many of its replicas are damaged, and changes nothing. */
+    @Internal
     public SalvagePlan planRebuild(ShardId shard) {
         return admin.find(shard).consensus().isMultiMaster()
                 ? new SalvagePlan(new GossipRebuild(admin, progress), shard)

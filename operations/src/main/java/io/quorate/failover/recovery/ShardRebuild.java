@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 /**
  * Brings back a Raft or Paxos shard that has no majority because its replicas are damaged. It is a {@linkplain ClusterRecovery recovery}
  * in which no node is lost, and whose log is combined from the intact parts of all replicas. Calls block; after any failure, plan and run
- * again. API: internal.
+ * again.
  */
 public final class ShardRebuild {
 

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * How to turn a former primary into a standby. API: stable.
+ * How to turn a former primary into a standby.
  *
  * @param file a new file on the caller's machine for the entries that only the shard has. Without one, the node that leads the shard
  *     sets a copy of it aside, which degrades the cluster until it is discarded. With one, the rejoin is refused unless the successor

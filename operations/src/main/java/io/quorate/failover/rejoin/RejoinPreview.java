@@ -4,7 +4,7 @@ import io.quorate.topology.ShardId;
 import java.util.List;
 
 /**
- * What a rejoin would take away from a former primary. API: stable.
+ * What a rejoin would take away from a former primary.
  *
  * @param fork the last LSN that the successor is known to have
  * @param lastLsn the former primary's last entry

@@ -3,7 +3,7 @@ package io.quorate.failover.rejoin;
 import java.util.Optional;
 
 /**
- * Where a rejoin has saved what only the former primary had. API: stable.
+ * Where a rejoin has saved what only the former primary had.
  *
  * @param file an absolute path on the machine of the caller that began the rejoin
  * @param fork the last LSN that the successor is known to have

@@ -1,6 +1,4 @@
 /**
  * Reads and deletes the replicas that nodes have set aside, in a running cluster or in one data directory.
- *
- * <p>API: internal.
  */
 package io.quorate.failover.salvage;

@@ -1,6 +1,4 @@
 /**
  * Multi-Paxos as pure steps: events go in, actions come out. Nothing here uses a clock, thread, file, socket or logger.
- *
- * <p>API: internal.
  */
 package io.quorate.paxos.core;

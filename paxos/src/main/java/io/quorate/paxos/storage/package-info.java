@@ -3,7 +3,5 @@
  *
  * <p>A record that was reported durable is found after any crash, until a later record replaces it. A crash keeps a prefix of each
  * group's records. Damage is named by file and offset, and is never taken for the absence of a record.
- *
- * <p>API: internal.
  */
 package io.quorate.paxos.storage;

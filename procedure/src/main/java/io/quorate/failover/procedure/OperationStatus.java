@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A long operation that the cluster runs, or has run. API: stable.
+ * A long operation that the cluster runs, or has run.
  *
  * @param kind the {@code KIND} of its options, such as {@code split} or {@code drain}; later releases add kinds
  * @param subject what it works on, such as the name of a shard
@@ -24,6 +25,7 @@ import java.util.Optional;
  * @param result present if it is done or aborted
  * @param caller present if it needs its caller's files or credentials, so that the caller takes the steps instead of a node
  */
+@Stable
 public record OperationStatus(
         String id,
         String kind,

@@ -1,7 +1,6 @@
 /**
  * Judges whether a node and its replicas are healthy and ready.
  *
- * <p>Guarantees: nothing here changes a shard, and a shard whose status cannot be read is reported as a problem. API: internal; the
- * JSON fields are stable.
+ * <p>Guarantees: nothing here changes a shard, and a shard whose status cannot be read is reported as a problem. The JSON fields are stable.
  */
 package io.quorate.server.health;

@@ -1,8 +1,10 @@
 package io.quorate.server.metrics;
 
+import io.quorate.topology.api.Stable;
 import java.util.Locale;
 
-/** How many series {@code /metrics} has for each replica. Those of the node and the JVM are the same at every level. API: stable. */
+/** How many series {@code /metrics} has for each replica. Those of the node and the JVM are the same at every level. */
+@Stable
 public enum MetricsLevel {
     /** Everything that Quorate and Apache Ratis measure. This is the default. */
     FULL,

@@ -1,2 +1,2 @@
-/** The addresses that a server listens on, and why one cannot be used. API: internal. */
+/** The addresses that a server listens on, and why one cannot be used. */
 package io.quorate.server.net;

@@ -1,5 +1,7 @@
 package io.quorate.tables;
 
+import io.quorate.topology.api.Stable;
+
 /**
  * An event from an {@link Outbox}, with what a receiver needs to recognize a repeat. Either remember each {@link #id}, or remember the highest
  * revision and position for each key and drop what is not above them.
@@ -10,6 +12,7 @@ package io.quorate.tables;
  * @param position counts the events of that command, from 0
  * @param <E> the event's record
  */
+@Stable
 public record Event<E>(String key, long revision, int position, E value) {
     /** Returns {@code KEY/REVISION/POSITION}, which is the same in each delivery, and which no other event of the route has. */
     public String id() {

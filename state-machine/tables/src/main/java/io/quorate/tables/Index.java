@@ -1,6 +1,7 @@
 package io.quorate.tables;
 
 import io.quorate.tables.wire.Catalog;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.Optional;
  *
  * @param <R> the row
  */
+@Stable
 public final class Index<R extends Record> {
     final Table<?, R> table;
     final boolean unique;

@@ -3,6 +3,7 @@ package io.quorate.tables;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.RoutingKeys;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 
 /**
@@ -15,6 +16,7 @@ import io.quorate.wal.log.Bytes;
  *
  * @param <E> the event
  */
+@Stable
 public final class Outbox<E extends Record> {
     final Class<E> eventType;
     final Bytes prefix;

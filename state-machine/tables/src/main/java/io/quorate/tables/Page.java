@@ -2,6 +2,7 @@ package io.quorate.tables;
 
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * @param order tells {@link #merge} where each row belongs; it has no other use
  * @param <R> the row
  */
+@Stable
 public record Page<R>(List<R> rows, Optional<String> next, Bytes order) {
     private record Placed<R>(Bytes position, R row) {}
 

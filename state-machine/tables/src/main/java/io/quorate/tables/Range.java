@@ -3,6 +3,7 @@ package io.quorate.tables;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.RoutingKeys;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 
@@ -17,6 +18,7 @@ import java.util.Optional;
  *
  * @param <R> the row
  */
+@Stable
 public final class Range<R extends Record> {
     final Table<?, R> table;
     final Optional<Index<R>> index;

@@ -5,6 +5,7 @@ import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.tables.wire.Reserved.UnreadyIndex;
 import io.quorate.tables.wire.RoutingKeys;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.function.Predicate;
  *
  * <p>A read of an index that is not {@linkplain #isReady ready} throws a {@link Refusal}.
  */
+@Stable
 public sealed class Reads permits Writes {
     final Layout layout;
 

@@ -3,6 +3,7 @@ package io.quorate.tables;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.wire.FullForm;
 import io.quorate.tables.wire.RefusalText;
+import io.quorate.topology.api.Stable;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ import java.util.Optional;
  * <p>The message is a command's result, so it must be the same on every replica. A caller other than a {@code TableClient} finds the code at
  * its end, as in {@code the balance is 5 [code: no-funds]}.
  */
+@Stable
 public final class Refusal extends RuntimeException {
     /** An insert has met a row with its key. */
     public static final String DUPLICATE_KEY = "duplicate-key";

@@ -1,5 +1,6 @@
 package io.quorate.tables;
 
+import io.quorate.topology.api.Stable;
 import java.util.List;
 
 /**
@@ -16,6 +17,7 @@ import java.util.List;
  *
  * @param <R> the result, or {@code Void} if there is none
  */
+@Stable
 public interface Request<R> {
     /**
      * Returns the keys of rows that the handler uses, as records of the tables' key classes. A request needs this if it uses rows with other

@@ -7,6 +7,7 @@ import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.RoutingKeys;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,6 +50,7 @@ import java.util.stream.Stream;
  * It can drop an index. Nothing else that is stored or logged can be removed, renamed or given another type. Classes can be renamed, except for
  * requests and the records of a sealed interface. A query can be added without a version.
  */
+@Stable
 public final class Schema {
     private final Declarations declared;
     private final int oldestVersion;

@@ -4,6 +4,7 @@ import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
 
@@ -23,6 +24,7 @@ import java.util.List;
  * @param <K> the key
  * @param <R> the row
  */
+@Stable
 public final class Table<K extends Record, R extends Record> {
     final Class<K> keyType;
     final Class<R> rowType;

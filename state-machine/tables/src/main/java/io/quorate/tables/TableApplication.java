@@ -17,6 +17,8 @@ import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
@@ -49,6 +51,7 @@ import java.util.function.UnaryOperator;
  * <p>It also answers the requests of relays and of {@code quorate tables}. So any reader of the shard can list all its rows, and any writer
  * can run a relay. Only nodes and operators can deliver and settle messages.
  */
+@Stable
 public class TableApplication implements Application, Inspectable, MessageSender {
     private static final Bytes ACKNOWLEDGE =
             new TupleWriter().raw(Reserved.MARK).string("Acknowledge").toBytes();
@@ -193,18 +196,21 @@ public class TableApplication implements Application, Inspectable, MessageSender
                 : call.apply(transaction);
     }
 
+    @Internal
     @Override
     public final Courier courier(ShardId sender, Network network) {
         return new MessageCourier(sender, network);
     }
 
-    /** Lets a node read the pending messages. API: internal. */
+    /** Lets a node read the pending messages. */
+    @Internal
     @Override
     public final Queue queue(UnaryOperator<Bytes> query) {
         return new PendingMessages(query);
     }
 
-    /** Returns true for the row with the reason of a refused message. API: internal. */
+    /** Returns true for the row with the reason of a refused message. */
+    @Internal
     @Override
     public final boolean isWording(Bytes key) {
         return RefusedMessages.isWording(key);
@@ -215,6 +221,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
         MessageRequests.skipped(entry, transaction);
     }
 
+    @Internal
     @Override
     public final Report inspect(StateView view) {
         Layout layout = StoredCatalog.read(schema, view).orElseGet(() -> schema.layout(schema.oldestVersion()));

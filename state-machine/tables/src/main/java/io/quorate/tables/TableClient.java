@@ -13,6 +13,7 @@ import io.quorate.tables.Handler.Kind;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.FullForm;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.FencingToken;
@@ -40,6 +41,7 @@ import java.util.function.UnaryOperator;
  * Order paid = orders.call(new Pay("ann", 17));
  * }</pre>
  */
+@Stable
 public final class TableClient {
     private final Schema schema;
     private final Shards shards;

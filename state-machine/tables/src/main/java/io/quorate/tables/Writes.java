@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.Timers;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.wire.RoutingKeys;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.VersionSupport;
@@ -23,6 +24,7 @@ import java.util.random.RandomGenerator;
  * <p>A method throws a {@link Refusal}, and has then changed nothing, if a value cannot be stored, or if a key or an event belongs to another
  * shard. Using a table, an index or an outbox before the version that adds it is a bug, and halts the replica.
  */
+@Stable
 public final class Writes extends Reads {
     private static final Duration LONGEST_DELAY = Duration.ofDays(1_000_000);
 

@@ -20,7 +20,5 @@
  * The first field of a key, a request or an event is its routing key. A route sees it as text: a {@code String} as it is, an {@code int} or
  * {@code long} in decimal, a {@code UUID} in its usual form, an enum by name, and {@code Bytes} in hexadecimal. Rows with the same routing
  * key stay in one shard, so one command can always change them together.
- *
- * <p>API: stable.
  */
 package io.quorate.tables;

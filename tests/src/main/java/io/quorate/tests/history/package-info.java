@@ -25,6 +25,6 @@
  *   time     integer, monotonic nanoseconds of one clock for the whole file
  * </pre>
  *
- * <p>Every key starts absent. API: stable, the public types.
+ * <p>Every key starts absent.
  */
 package io.quorate.tests.history;

@@ -12,6 +12,7 @@ import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.function.Executable;
  * <p>Register it with {@code RegisterExtension}. In an instance field, each test gets a new cluster. In a static field, the class's
  * tests share one with its data, and each begins with all nodes running and connected. One thread at a time may change the cluster.
  */
+@Stable
 public final class QuorateCluster
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
 

@@ -1,6 +1,4 @@
 /**
  * A cluster for JUnit 5 tests. Only this package needs JUnit, which the user's project supplies.
- *
- * <p>API: stable.
  */
 package io.quorate.tests.junit;

@@ -2,6 +2,7 @@ package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.topology.api.Stable;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.function.Supplier;
  * it. Commands that {@link Application#validate} rejects are skipped, unless {@link #alsoRejectedCommands} is set. An apply function or a
  * trim that throws is a finding. Not thread-safe.
  */
+@Stable
 public final class ApplicationCheck {
     private static final int ALL = -1;
 

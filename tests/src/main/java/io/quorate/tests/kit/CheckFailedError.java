@@ -1,9 +1,12 @@
 package io.quorate.tests.kit;
 
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import java.util.Objects;
 import java.util.Optional;
 
 /** A check found something; the message says what, at which entry, and how to see it again. */
+@Stable
 public final class CheckFailedError extends AssertionError {
     private static final long serialVersionUID = 1;
 
@@ -25,6 +28,7 @@ public final class CheckFailedError extends AssertionError {
     }
 
     /** Returns what the application depended on besides its entries and its state, if that is the cause and the check could tell. */
+    @Internal
     public Optional<HiddenInput> hiddenInput() {
         return Optional.ofNullable(hiddenInput);
     }

@@ -1,5 +1,7 @@
 package io.quorate.tests.kit;
 
+import io.quorate.topology.api.Stable;
+
 /**
  * What a check that found nothing did.
  *
@@ -8,6 +10,7 @@ package io.quorate.tests.kit;
  * @param entries applied, repetitions not counted
  * @param interruptions restarts and crashes gone through
  */
+@Stable
 public record CheckReport(long seed, int histories, long entries, long interruptions) {
     @Override
     public String toString() {

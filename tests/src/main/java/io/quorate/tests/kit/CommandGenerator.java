@@ -1,9 +1,11 @@
 package io.quorate.tests.kit;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.random.RandomGenerator;
 
 /** Makes commands, or queries, as clients would send them. */
+@Stable
 @FunctionalInterface
 public interface CommandGenerator {
     /**

@@ -1,5 +1,6 @@
 package io.quorate.tests.kit;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.EntryApplier;
 import io.quorate.wal.log.LogEntry;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import java.util.function.Function;
  *
  * @param <A> the applier
  */
+@Stable
 public final class EntryApplierCheck<A extends EntryApplier> {
     /** Opens an applier over what earlier ones left behind. */
     @FunctionalInterface

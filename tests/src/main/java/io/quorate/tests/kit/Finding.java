@@ -1,6 +1,9 @@
 package io.quorate.tests.kit;
 
+import io.quorate.topology.api.Stable;
+
 /** The rule that was broken. */
+@Stable
 public enum Finding {
     /** The same entries gave another result or state on the same machine, or at another time: a clock, randomness, a static field. */
     NOT_DETERMINISTIC,

@@ -1,5 +1,6 @@
 package io.quorate.tests.kit;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.merge.MergeFunction;
 import java.util.HexFormat;
@@ -17,6 +18,7 @@ import java.util.random.RandomGenerator;
  * MergeCheck.of(new CartUnion(), random -> cart(random)).check();
  * }</pre>
  */
+@Stable
 public final class MergeCheck {
     private static final int SHOWN_BYTES = 200;
 

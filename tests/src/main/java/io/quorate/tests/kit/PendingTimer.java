@@ -1,5 +1,6 @@
 package io.quorate.tests.kit;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 
 /**
@@ -8,6 +9,7 @@ import io.quorate.wal.log.Bytes;
  * @param dueMillis in cluster time
  * @param routingKey decides which half of a split fires it; the id, unless the application gave another key
  */
+@Stable
 public record PendingTimer(Bytes id, long dueMillis, Bytes command, Bytes routingKey) {
     @Override
     public String toString() {

@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.route.ShardSet;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -50,6 +51,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Close the driver: an own state has files in a temporary directory. Not thread-safe.
  */
+@Stable
 public final class ShardDriver implements AutoCloseable {
     /** The cluster time and the wall-clock time at which a new shard begins. */
     public static final Instant START = Instant.parse("2025-01-01T00:00:00Z");

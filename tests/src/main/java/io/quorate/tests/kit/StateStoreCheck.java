@@ -2,6 +2,7 @@ package io.quorate.tests.kit;
 
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.topology.api.Stable;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import java.util.concurrent.ThreadLocalRandom;
  *
  * <p>Not thread-safe.
  */
+@Stable
 public final class StateStoreCheck {
     private static final int ALL = -1;
 

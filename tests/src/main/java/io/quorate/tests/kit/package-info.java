@@ -22,7 +22,5 @@
  *     }
  * }
  * }</pre>
- *
- * <p>API: stable.
  */
 package io.quorate.tests.kit;

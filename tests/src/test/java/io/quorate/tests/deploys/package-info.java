@@ -1,2 +1,2 @@
-/** Deployments of an edited application without a new version. API: internal. */
+/** Deployments of an edited application without a new version. */
 package io.quorate.tests.deploys;

@@ -9,7 +9,5 @@
  *   <li>a loop with more than three doublings: several loops are faster;
  *   <li>arithmetic on {@code byte} instead of {@code long}.
  * </ul>
- *
- * <p>API: stable.
  */
 package io.quorate.topology.parity;

@@ -4,7 +4,5 @@
  *
  * <p>Guarantees: steps that were carried out are no steps of the next plan, so that an interrupted change is continued by planning again. Of
  * a shard that grows and shrinks members are added before others leave. Everything here is pure.
- *
- * <p>API: stable.
  */
 package io.quorate.topology.plan;

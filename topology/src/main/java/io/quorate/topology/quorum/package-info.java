@@ -6,7 +6,5 @@
  * takes to give an entry back, also while a configuration changes (a joint quorum is one of the old and one of the new
  * voters, Raft thesis section 4.3). A rule for which that does not hold cannot be made. Acknowledgements are sets of ids,
  * never counters, so that an acknowledgement that arrives twice counts once.
- *
- * <p>API: stable.
  */
 package io.quorate.topology.quorum;

@@ -1,6 +1,7 @@
 package io.quorate.topology.route;
 
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Ranges of keys, each held by a shard. Keys are compared byte by byte, unsigned, and a key comes before those that it begins. */
+@Stable
 public final class KeyRanges implements Route {
     private static final byte[] FIRST = {};
 

@@ -1,6 +1,7 @@
 package io.quorate.topology.route;
 
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Which of several shards holds a key. */
+@Stable
 public sealed interface Route permits HashRing, KeyRanges {
     /** The shard that holds a key; empty if none does. */
     Optional<ShardId> shardOf(byte[] key);

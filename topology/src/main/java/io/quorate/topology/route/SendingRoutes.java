@@ -10,8 +10,6 @@ import java.util.TreeMap;
 
 /**
  * The routes that name a shard which sends messages. A message has one destination only while they all divide the keys alike. Pure.
- *
- * <p>API: internal.
  */
 public record SendingRoutes(ShardId shard, Map<String, Route> byName) {
     /** @param byName may include routes without the shard, which are left out */

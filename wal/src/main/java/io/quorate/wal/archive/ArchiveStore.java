@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Where an archive lies: objects that are written once. Thread-safe; each call may take its time. API: stable.
+ * Where an archive lies: objects that are written once. Thread-safe; each call may take its time.
  *
  * <p>Names are parts of lower-case letters, digits, dots and dashes, with slashes in between.
  */

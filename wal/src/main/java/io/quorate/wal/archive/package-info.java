@@ -4,7 +4,5 @@
  *
  * <p>Guarantees: what the manifest names is there, whole, and was durable before it was named; two writers at a time, such as an old and a new
  * leader, never both have their way; what was damaged, cut or exchanged is named and never used.
- *
- * <p>API: internal, but for {@link io.quorate.wal.archive.ArchiveStore}.
  */
 package io.quorate.wal.archive;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** The damaged log of a closed multi-master replica, whose gaps the logs of other replicas may fill. Calls block. API: internal. */
+/** The damaged log of a closed multi-master replica, whose gaps the logs of other replicas may fill. Calls block. */
 public interface CombinableLog {
     /** The log of another replica. */
     @FunctionalInterface

@@ -17,7 +17,7 @@ public interface CopyRoom {
      */
     void require(long bytes) throws IOException;
 
-    /** Returns the size of the largest copy that fitted at the last check. API: internal. */
+    /** Returns the size of the largest copy that fitted at the last check. */
     default long receivableBytes() {
         return Long.MAX_VALUE;
     }

@@ -5,7 +5,5 @@
  *
  * <p>An <em>index</em> is a position in the engine's log. Indices are dense and not negative, and -1 stands for none. An
  * <em>epoch</em> is a number from 1 that identifies one period of one leader.
- *
- * <p>API: internal.
  */
 package io.quorate.wal.engine;

@@ -1,2 +1,2 @@
-/** Saves and transfers an application's files. No byte is passed on without a check against its checksum. API: internal. */
+/** Saves and transfers an application's files. No byte is passed on without a check against its checksum. */
 package io.quorate.wal.files;

@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
  * {@link #sync}; before that a crash may keep any of its sectors, and the file's length may be an old one.
  *
  * <p>Reading is thread-safe; writing, cutting and syncing is for one thread at a time. An interrupt ends none of them.
- * API: stable.
  */
 public interface BlockFile extends Closeable {
     /** In bytes. */

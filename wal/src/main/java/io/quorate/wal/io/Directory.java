@@ -1,5 +1,7 @@
 package io.quorate.wal.io;
 
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -7,8 +9,9 @@ import java.util.function.LongConsumer;
 
 /**
  * The files of one directory. Names that were created, replaced or deleted survive a power loss only after {@link #sync}; before that
- * a crash may keep any of these changes. {@link #onDisk} is the real one; tests put a disk in its place that crashes at every step. API: stable.
+ * a crash may keep any of these changes. {@link #onDisk} is the real one; tests put a disk in its place that crashes at every step.
  */
+@Stable
 public interface Directory {
     /** A directory of the file system, which must exist. */
     static Directory onDisk(Path path) {
@@ -27,9 +30,11 @@ public interface Directory {
     List<String> names() throws IOException;
 
     /** @throws IOException if there is such a file */
+    @Internal
     BlockFile create(String name) throws IOException;
 
     /** @throws java.nio.file.NoSuchFileException if there is none */
+    @Internal
     BlockFile open(String name) throws IOException;
 
     /** Gives a file another name; one that had it is gone. */

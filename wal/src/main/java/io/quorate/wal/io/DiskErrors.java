@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.Locale;
 
-/** Classifies the failures of file operations. API: internal. */
+/** Classifies the failures of file operations. */
 public final class DiskErrors {
     private DiskErrors() {}
 

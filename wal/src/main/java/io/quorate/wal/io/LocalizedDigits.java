@@ -9,7 +9,7 @@ import java.nio.file.Path;
 
 /**
  * Reads the names of files and objects that releases up to 0.5 wrote with the digits of the JVM's default locale, such as Arabic or Thai
- * ones. This build writes only ASCII digits. API: internal.
+ * ones. This build writes only ASCII digits.
  *
  * <p>The JVM converts file names with the charset of the process's locale, which may lack these digits. A {@code file:} URI holds a name's
  * bytes, so such files are found through it.

@@ -1,6 +1,7 @@
 package io.quorate.wal.log;
 
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.Optional;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** How an append ended. There is no fifth way, and no exception stands for one of these. */
+@Stable
 public sealed interface AppendOutcome {
     /**
      * In the log for good.

@@ -1,5 +1,6 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.api.Stable;
 import java.util.Objects;
 
 /**
@@ -8,6 +9,7 @@ import java.util.Objects;
  * @param refused true if the application refused the command: the entry keeps its LSN, the state did not change
  * @param value the answer; for a refusal, its reason as UTF-8
  */
+@Stable
 public record ApplyResult(boolean refused, Bytes value) {
     /** Accepted, with nothing to say. */
     public static final ApplyResult OK = new ApplyResult(false, Bytes.EMPTY);

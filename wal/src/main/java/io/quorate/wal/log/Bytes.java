@@ -1,5 +1,7 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.invoke.MethodHandles;
@@ -17,6 +19,7 @@ import java.util.zip.Checksum;
  * An immutable slice of bytes with value equality, ordered as unsigned bytes. Wrapping does not copy: whoever wraps an array
  * gives it away and must not write to it again.
  */
+@Stable
 public final class Bytes implements Comparable<Bytes> {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -198,7 +201,8 @@ public final class Bytes implements Comparable<Bytes> {
         return length >= prefix.length && slice(0, prefix.length).equals(prefix);
     }
 
-    /** Returns the index of the first zero byte from an index on, or the length if there is none. API: internal. */
+    /** Returns the index of the first zero byte from an index on, or the length if there is none. */
+    @Internal
     public int nextZero(int from) {
         long lowBits = 0x7f7f7f7f7f7f7f7fL;
         int end = offset + length;

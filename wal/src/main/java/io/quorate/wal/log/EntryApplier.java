@@ -1,5 +1,6 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.api.Stable;
 import java.util.List;
 
 /**
@@ -9,6 +10,7 @@ import java.util.List;
  * <p>Implementations are idempotent by LSN: an entry at or below {@link #appliedLsn()} is a no-op, and the position is stored
  * in the same atomic write as the data.
  */
+@Stable
 public interface EntryApplier {
     Lsn appliedLsn();
 

@@ -1,9 +1,12 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.api.Stable;
+
 /**
  * What a record asks for. Only {@link #USER} reaches the user's apply function. Every kind takes an LSN, but {@link #SHIPPED} and {@link
  * #STATE}, which carry what has its LSN already, {@link #DEMOTE}, {@link #GUARD} and {@link #OUTCOME}.
  */
+@Stable
 public enum EntryKind {
     /** A command for the application. */
     USER(0),

@@ -1,5 +1,6 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.api.Stable;
 import java.util.Objects;
 import java.util.UUID;
 
@@ -14,6 +15,7 @@ import java.util.UUID;
  * @param timeline from 1; a recovery or a promotion adds 1
  * @param epoch the leader's epoch, which its entries have as {@link LogEntry#epoch}
  */
+@Stable
 public record FencingToken(UUID group, int timeline, long epoch) {
     public FencingToken {
         Objects.requireNonNull(group, "group");

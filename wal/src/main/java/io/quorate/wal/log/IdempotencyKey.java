@@ -1,5 +1,6 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.api.Stable;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
@@ -9,6 +10,7 @@ import java.security.NoSuchAlgorithmException;
  *
  * @param value 1 to 255 printable ASCII characters; case matters
  */
+@Stable
 public record IdempotencyKey(String value) {
     /** The length of {@link #digest}. */
     public static final int DIGEST_BYTES = 16;

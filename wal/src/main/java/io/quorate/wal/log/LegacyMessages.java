@@ -5,8 +5,6 @@ import io.quorate.wal.log.ReplicaProblem.Kind;
 /**
  * Classifies the messages of releases up to 0.3, which sent and stored them without a kind. It is only for values that lack one. Nodes
  * and commands of those releases recognize the same phrases, so a reworded message keeps its phrase while they are supported.
- *
- * <p>API: internal.
  */
 public final class LegacyMessages {
     private LegacyMessages() {}

@@ -1,5 +1,6 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.api.Stable;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
@@ -12,6 +13,7 @@ import java.util.random.RandomGenerator;
  * @param timestampMillis cluster time of its batch: the only time that an apply function may use
  * @param record what the writer submitted
  */
+@Stable
 public record LogEntry(Lsn lsn, long epoch, long timestampMillis, LogRecord record) {
     /** What {@link #checksum} is made of: an array for each entry would be most of what appending and shipping allocate. */
     private static final ThreadLocal<byte[]> SUMMED =

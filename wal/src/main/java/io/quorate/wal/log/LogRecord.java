@@ -1,5 +1,7 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +32,7 @@ import java.util.UUID;
  *
  * <p>lowWater: the writer has had the answers to all its sequences up to this one, so replicas may forget them.
  */
+@Stable
 public final class LogRecord {
     public static final int HEADER_BYTES = 32;
 
@@ -72,6 +75,7 @@ public final class LogRecord {
     }
 
     /** Encodes a record as {@link #of} does, with the parts in their order as its payload. Each part is copied once. */
+    @Internal
     public static LogRecord joining(EntryKind kind, WriterId writer, long sequence, long lowWater, List<Bytes> parts) {
         checkNumbers(writer.value(), sequence, sequence - lowWater);
         long payloadBytes = 0;
@@ -93,6 +97,7 @@ public final class LogRecord {
      * @param sequence from 1, or 0 without a writer
      * @param lowWater from 0, below {@code sequence}
      */
+    @Internal
     public static LogRecord of(EntryKind kind, WriterId writer, long sequence, long lowWater, Bytes payload) {
         checkNumbers(writer.value(), sequence, sequence - lowWater);
         byte[] bytes = allocate(payload.length());

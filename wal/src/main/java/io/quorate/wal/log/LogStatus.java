@@ -2,6 +2,8 @@ package io.quorate.wal.log;
 
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,6 +24,7 @@ import java.util.Optional;
  * @param problemKind the kind of {@code health}, and present exactly if that is
  * @param neededIndex the index that it must apply to have caught up after its start or a checkpoint transfer; otherwise 0
  */
+@Stable
 public record LogStatus(
         PeerId self,
         Optional<PeerId> leader,
@@ -33,7 +36,7 @@ public record LogStatus(
         List<Peer> peers,
         LogVersions versions,
         Optional<String> health,
-        Optional<ReplicaProblem.Kind> problemKind,
+        @Internal Optional<ReplicaProblem.Kind> problemKind,
         long neededIndex) {
     /** Who is behind by more consensus entries has not caught up. Some batches: a follower under load is behind by that all the time. */
     public static final long MAX_LAG_ENTRIES = 1000;
@@ -103,6 +106,7 @@ public record LogStatus(
     }
 
     /** Returns what is wrong with the replica, with its kind. */
+    @Internal
     public Optional<ReplicaProblem> problem() {
         return health.map(text -> new ReplicaProblem(problemKind.orElseThrow(), text));
     }

@@ -1,5 +1,6 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.api.Stable;
 import java.nio.ByteBuffer;
 
 /**
@@ -19,6 +20,7 @@ import java.nio.ByteBuffer;
  * @param featureLevel of what the log itself may hold, from 1
  * @param applyVersion of the user's apply function, from 1
  */
+@Stable
 public record LogVersions(int featureLevel, int applyVersion) {
     /** What every log begins with where nothing else was agreed on. */
     public static final LogVersions FIRST = new LogVersions(1, 1);

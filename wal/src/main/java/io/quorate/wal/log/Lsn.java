@@ -1,10 +1,13 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.api.Stable;
+
 /**
  * Log sequence number: position of an entry in a shard's log, dense from 1. Zero means "before the first".
  *
  * @param value from 0
  */
+@Stable
 public record Lsn(long value) implements Comparable<Lsn> {
     /** Before the first entry. */
     public static final Lsn ZERO = new Lsn(0);

@@ -1,8 +1,10 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.api.Stable;
 import java.time.Duration;
 
 /** How fresh a read must be. */
+@Stable
 public sealed interface ReadConsistency {
     ReadConsistency LINEARIZABLE = new Linearizable();
     ReadConsistency EVENTUAL = new Eventual();

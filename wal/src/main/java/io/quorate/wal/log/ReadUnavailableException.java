@@ -1,10 +1,12 @@
 package io.quorate.wal.log;
 
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.util.Objects;
 import java.util.Optional;
 
 /** A read of the consistency asked for cannot be served here and now. */
+@Stable
 public final class ReadUnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

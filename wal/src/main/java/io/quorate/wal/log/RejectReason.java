@@ -1,6 +1,9 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.api.Stable;
+
 /** Why an append or read was refused before it could have any effect. */
+@Stable
 public enum RejectReason {
     /** This replica does not lead; the message names the leader where known. Try there. */
     NOT_LEADER(1, true),

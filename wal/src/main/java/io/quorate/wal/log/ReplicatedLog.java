@@ -1,6 +1,8 @@
 package io.quorate.wal.log;
 
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -8,9 +10,11 @@ import java.util.concurrent.CompletableFuture;
  * One shard's log on this node, whatever mode replicates it. Thread-safe. Futures never complete exceptionally except for
  * bugs: every way an append can end is an {@link AppendOutcome}.
  */
+@Stable
 public interface ReplicatedLog extends AutoCloseable {
     ShardDescriptor descriptor();
 
+    @Internal
     Ordering ordering();
 
     /**
@@ -40,6 +44,7 @@ public interface ReplicatedLog extends AutoCloseable {
 
     LogStatus status();
 
+    @Internal
     Membership membership();
 
     /** Stops serving: what was not handed to consensus is rejected, what was is awaited for a bounded time. */

@@ -1,9 +1,12 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.api.Stable;
+
 /**
  * When an append is answered. Below {@link Majority} an answer may be lost; above it, it waits for more voters than the commit
  * needs. Acknowledgements are sets of voters, old and new ones during a change of configuration.
  */
+@Stable
 public sealed interface WriteConcern {
     WriteConcern ONE = new One();
     WriteConcern MAJORITY = new Majority();

@@ -2,6 +2,7 @@ package io.quorate.wal.membership;
 
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.api.Stable;
 import java.util.Objects;
 
 /**
@@ -11,6 +12,7 @@ import java.util.Objects;
  * @param incarnation SWIM's incarnation number, from 0. Only the member raises it, to refute a claim. It is unrelated to the disk's
  *     incarnation in {@code id}
  */
+@Stable
 public record Member(PeerId id, String address, long incarnation, MemberState state) {
     /** The longest host name, a colon and a port. */
     public static final int MAX_ADDRESS_LENGTH = 259;

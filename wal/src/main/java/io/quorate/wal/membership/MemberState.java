@@ -1,6 +1,9 @@
 package io.quorate.wal.membership;
 
+import io.quorate.topology.api.Stable;
+
 /** What is believed of a member. For the same incarnation number, a later constant overrides an earlier one. */
+@Stable
 public enum MemberState {
     /** It answers probes. */
     ALIVE,

@@ -1,6 +1,7 @@
 package io.quorate.wal.membership;
 
 import io.quorate.topology.PeerId;
+import io.quorate.topology.api.Stable;
 import java.util.List;
 
 /**
@@ -9,6 +10,7 @@ import java.util.List;
  * @param suspectedBy the members whose probes failed, if it is suspected or dead
  * @param refuted the accusers in the last suspicion that it refuted. If one name appears for many members, that accuser is the sick one
  */
+@Stable
 public record MemberStatus(Member member, List<PeerId> suspectedBy, List<PeerId> refuted) {
     public MemberStatus {
         suspectedBy = List.copyOf(suspectedBy);

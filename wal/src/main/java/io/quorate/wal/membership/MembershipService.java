@@ -1,9 +1,11 @@
 package io.quorate.wal.membership;
 
 import io.quorate.topology.PeerId;
+import io.quorate.topology.api.Stable;
 import java.util.Collection;
 
 /** One running member. Thread-safe; no method waits for the network. */
+@Stable
 public interface MembershipService extends AutoCloseable {
     MembershipView view();
 

@@ -1,6 +1,8 @@
 package io.quorate.wal.membership;
 
 import io.quorate.topology.PeerId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,13 +15,14 @@ import java.util.Optional;
  * @param duplicateOf the address of another process that holds this member's id. This one yields until that one is silent
  * @param unanswered seed addresses at which no member is known: the process is down, unreachable, or does not run the protocol
  */
+@Stable
 public record MembershipView(
         PeerId self,
         List<MemberStatus> members,
         int localHealth,
         Optional<String> duplicateOf,
         List<String> unanswered,
-        Map<MembershipCounter, Long> counters) {
+        @Internal Map<MembershipCounter, Long> counters) {
     public MembershipView {
         members = List.copyOf(members);
         unanswered = List.copyOf(unanswered);
@@ -47,6 +50,7 @@ public record MembershipView(
         return duplicateOf.isEmpty() && coordinator().equals(Optional.of(self));
     }
 
+    @Internal
     public long count(MembershipCounter counter) {
         return counters.getOrDefault(counter, 0L);
     }

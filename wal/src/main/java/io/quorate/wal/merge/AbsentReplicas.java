@@ -2,7 +2,7 @@ package io.quorate.wal.merge;
 
 import java.time.Duration;
 
-/** What happens to a gossip replica that is removed while it is away. API: internal. */
+/** What happens to a gossip replica that is removed while it is away. */
 public final class AbsentReplicas {
     /** How long the members take the writes of a replica that was removed while it was away. */
     public static final Duration GRACE = Duration.ofDays(7);

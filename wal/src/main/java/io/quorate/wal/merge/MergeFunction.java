@@ -1,5 +1,6 @@
 package io.quorate.wal.merge;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 
 /**
@@ -10,6 +11,7 @@ import io.quorate.wal.log.Bytes;
  * that. Replicas store the concurrent values and merge them when they are read. If the function throws or is missing, a read therefore
  * returns them all as siblings.
  */
+@Stable
 public interface MergeFunction {
     /** Returns the name by which a shard chooses this function: 1 to 63 letters, digits, dots, dashes or underscores. */
     String name();

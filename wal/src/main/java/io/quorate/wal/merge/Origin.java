@@ -3,6 +3,8 @@ package io.quorate.wal.merge;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import java.util.Objects;
@@ -15,6 +17,7 @@ import java.util.Objects;
  * @param joined the version of the shard's replica set that added it; 0 for the replicas that the shard was created with. A replica
  *     that may have forgotten writes uses a random number above all versions instead
  */
+@Stable
 public record Origin(PeerId peer, long joined) implements Comparable<Origin> {
     public Origin {
         Objects.requireNonNull(peer, "peer");
@@ -24,11 +27,13 @@ public record Origin(PeerId peer, long joined) implements Comparable<Origin> {
     }
 
     /** Reads what {@link #writeTo} wrote. */
+    @Internal
     public static Origin readFrom(Decoder in) {
         return new Origin(new PeerId(new NodeId(in.text()), new Incarnation(in.u64())), in.counter());
     }
 
     /** Writes the node's name, the incarnation and the version. */
+    @Internal
     public void writeTo(Encoder out) {
         out.text(peer.node().value()).u64(peer.incarnation().value()).number(joined);
     }

@@ -1,6 +1,4 @@
 /**
  * The pauses between attempts. Pure.
- *
- * <p>API: internal.
  */
 package io.quorate.wal.retry;

@@ -1,6 +1,9 @@
 package io.quorate.wal.segment;
 
+import io.quorate.topology.api.Stable;
+
 /** What an append waits for. Whatever it is, entries become durable in their order: the loss of one is the loss of all behind it. */
+@Stable
 public enum Durability {
     /** Nothing: the entry is in this process' memory. Lost when the process dies. */
     NONE,

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 
 /**
  * Where an entry lies in the files of a {@link SegmentedLog}, for a user that keeps its own index. Reading by position reads only that
- * entry, and needs no open log. API: internal.
+ * entry, and needs no open log.
  *
  * @param segment the first entry of its segment, see {@link SegmentedLog#segmentStart}
  * @param offset in the segment's file, in bytes

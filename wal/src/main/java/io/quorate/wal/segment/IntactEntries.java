@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
-/** Finds the intact entries of a closed log, before and after any damage. It holds one segment in memory at a time. API: internal. */
+/** Finds the intact entries of a closed log, before and after any damage. It holds one segment in memory at a time. */
 public final class IntactEntries {
 
     private static final int HEADER_BYTES = SegmentFormat.ENTRY_HEADER_BYTES + LogRecord.HEADER_BYTES;

@@ -1,5 +1,6 @@
 package io.quorate.wal.segment;
 
+import io.quorate.topology.api.Stable;
 import java.time.Duration;
 
 /**
@@ -10,6 +11,7 @@ import java.time.Duration;
  *     where its entries say so, which is the same on every replica
  * @param syncWithin after an append with {@link Durability#ASYNC}, at least a millisecond
  */
+@Stable
 public record LogLimits(long segmentBytes, Duration segmentAge, Duration syncWithin) {
     /** 64 MiB, an hour, 100 ms. */
     public static final LogLimits DEFAULT = new LogLimits(64 << 20, Duration.ofHours(1), Duration.ofMillis(100));

@@ -1,5 +1,7 @@
 package io.quorate.wal.segment;
 
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.io.Directory;
 import io.quorate.wal.log.LogEntry;
@@ -26,6 +28,7 @@ import java.util.concurrent.ForkJoinPool;
  * <p>Thread-safe. After a failed write or fsync every append fails, until the log is opened again: what the disk holds is unknown.
  * One process may have a directory open at a time; that is the caller's care.
  */
+@Stable
 public final class SegmentedLog implements Closeable {
     private final Directory directory;
     private final LogIdentity identity;
@@ -171,6 +174,7 @@ public final class SegmentedLog implements Closeable {
     }
 
     /** The segments to which nothing is added any more, oldest first. */
+    @Internal
     public List<SealedSegment.Range> sealed() {
         return sealed.entrySet().stream()
                 .map(segment -> new SealedSegment.Range(
@@ -181,6 +185,7 @@ public final class SegmentedLog implements Closeable {
     }
 
     /** Opens the file of one of {@link #sealed}, to be read; it may be removed at any time. */
+    @Internal
     public BlockFile open(SealedSegment.Range segment) throws IOException {
         return directory.open(SegmentFormat.nameOf(segment.first().value()));
     }

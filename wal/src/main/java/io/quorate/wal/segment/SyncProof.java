@@ -13,7 +13,7 @@ import java.util.List;
  * there is damage and not a torn write. Unlike a {@link SyncMark}, it needs no write of its own and is never overwritten.
  *
  * <p>The proof is in two fields of the record's header that a log without writer sessions leaves empty: the writer is "QSYNPROF", and
- * the sequence is the first LSN that was not known to be durable. A log that takes entries back must not use it. API: internal.
+ * the sequence is the first LSN that was not known to be durable. A log that takes entries back must not use it.
  */
 public final class SyncProof {
     private static final WriterId WRITER = new WriterId(0x5153594e50524f46L);

@@ -4,7 +4,5 @@
  * <p>Guarantees: an entry whose append returned with {@link io.quorate.wal.segment.Durability#GROUP_COMMIT} or {@code SYNC} is found
  * after any crash; no entry is found that was not appended; they keep their order, without a hole. A torn tail is cut and reported; damage
  * of anything else is refused with file and offset. Equal entries make equal sealed segments, byte for byte, wherever they are written.
- *
- * <p>API: stable.
  */
 package io.quorate.wal.segment;

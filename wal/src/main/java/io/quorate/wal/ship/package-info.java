@@ -5,7 +5,5 @@
  * <p>Guarantees: a standby has the entries of its primary under their LSNs, each once and without a gap, or says what it lacks; a log that
  * went on without the standby, or that the standby went on without, is told from the one that it follows, by {@link
  * io.quorate.wal.ship.LogHistory}.
- *
- * <p>API: internal.
  */
 package io.quorate.wal.ship;

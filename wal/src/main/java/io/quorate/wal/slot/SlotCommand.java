@@ -1,5 +1,6 @@
 package io.quorate.wal.slot;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
@@ -28,6 +29,7 @@ import java.util.Objects;
  * @param target for {@link Operation#CREATE} as {@link Slot#target}; else empty
  * @param awaited for {@link Operation#CREATE} as {@link Slot#awaited}; else false
  */
+@Stable
 public record SlotCommand(Operation operation, String slot, Lsn lsn, long maxBytes, String target, boolean awaited) {
     private static final int VERSION = 1;
 

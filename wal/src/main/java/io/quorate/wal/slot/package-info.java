@@ -3,7 +3,5 @@
  *
  * <p>Guarantees: slots are a function of the committed log, so that they are the same on every replica and survive whatever the shard
  * survives; what a valid slot still needs is not removed; one that holds back more than it may is invalidated, and says so.
- *
- * <p>API: stable.
  */
 package io.quorate.wal.slot;

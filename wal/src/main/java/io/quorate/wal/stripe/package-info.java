@@ -4,7 +4,5 @@
  * <p>Guarantees: the catalogue is a function of the committed log, the same on every replica. An object becomes visible in one step, when
  * enough of its chunks are durable to lose one more node. Each place of chunks has an epoch of its own, so that nothing that an old
  * writer, rebuild or disk left behind is ever taken for a part of it.
- *
- * <p>API: stable.
  */
 package io.quorate.wal.stripe;

@@ -1,6 +1,4 @@
 /**
  * The SOFAJRaft server that {@code quorate bench compare} measures. It shares only the rules of the ledger with Quorate.
- *
- * <p>API: internal
  */
 package io.quorate.peers.jraft;

@@ -1,6 +1,4 @@
 /**
  * Measures how fast files are striped over nodes, read and rebuilt, what that costs those who append, and how fast old log moves to stripes.
- *
- * <p>API: internal.
  */
 package io.quorate.cli.bench.raid;

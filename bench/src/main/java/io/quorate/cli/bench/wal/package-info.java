@@ -1,6 +1,4 @@
 /**
  * Measures the log in segment files: appends against a bare loop of the same writes and fsyncs, reads from the page cache, and opening.
- *
- * <p>API: internal.
  */
 package io.quorate.cli.bench.wal;

@@ -1,2 +1,2 @@
-/** The {@code bench} commands: their options, and the start of each benchmark. API: internal. */
+/** The {@code bench} commands: their options, and the start of each benchmark. */
 package io.quorate.cli.command.bench;

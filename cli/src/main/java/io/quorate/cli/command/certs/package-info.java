@@ -1,2 +1,2 @@
-/** The commands that make certificates and access tokens. They contact no node. API: internal. */
+/** The commands that make certificates and access tokens. They contact no node. */
 package io.quorate.cli.command.certs;

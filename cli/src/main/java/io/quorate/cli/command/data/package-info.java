@@ -1,2 +1,2 @@
-/** The commands that write and read the data of a shard: logs, keys, slots and mirrors. API: internal. */
+/** The commands that write and read the data of a shard: logs, keys, slots and mirrors. */
 package io.quorate.cli.command.data;

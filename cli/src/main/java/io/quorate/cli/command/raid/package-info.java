@@ -1,2 +1,2 @@
-/** The {@code raid} commands, for erasure-coded objects. API: internal. */
+/** The {@code raid} commands, for erasure-coded objects. */
 package io.quorate.cli.command.raid;

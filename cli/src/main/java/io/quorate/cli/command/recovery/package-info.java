@@ -1,2 +1,2 @@
-/** The commands for disaster recovery: standbys, archives and restore. API: internal. */
+/** The commands for disaster recovery: standbys, archives and restore. */
 package io.quorate.cli.command.recovery;

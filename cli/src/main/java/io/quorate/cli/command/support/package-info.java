@@ -1,2 +1,2 @@
-/** What the commands share: common options, output as text or JSON, exit codes and error messages. API: internal. */
+/** What the commands share: common options, output as text or JSON, exit codes and error messages. */
 package io.quorate.cli.command.support;

@@ -1,6 +1,4 @@
 /**
  * The kinds of operation that the runner knows. Each is listed in {@code META-INF/services}.
- *
- * <p>API: internal.
  */
 package io.quorate.failover.procedure.kinds;

@@ -2,6 +2,8 @@ package io.quorate.failover.recovery.plan;
 
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +16,12 @@ import java.util.TreeSet;
  * @param lost their data directories, and those that earlier recoveries have declared lost
  * @param shards all shards, beginning with the metadata shard
  */
-public record RecoveryPlan(Set<NodeId> named, Set<PeerId> lost, Set<PeerId> survivors, List<ShardRecovery> shards) {
+@Stable
+public record RecoveryPlan(
+        Set<NodeId> named,
+        Set<PeerId> lost,
+        Set<PeerId> survivors,
+        @Internal List<ShardRecovery> shards) {
     public RecoveryPlan {
         named = Collections.unmodifiableSet(new TreeSet<>(named));
         lost = Collections.unmodifiableSet(new TreeSet<>(lost));
@@ -23,6 +30,7 @@ public record RecoveryPlan(Set<NodeId> named, Set<PeerId> lost, Set<PeerId> surv
     }
 
     /** Returns the shards that get a treatment. */
+    @Internal
     public List<ShardRecovery> shards(ShardRecovery.Treatment treatment) {
         return shards.stream().filter(shard -> shard.treatment() == treatment).toList();
     }

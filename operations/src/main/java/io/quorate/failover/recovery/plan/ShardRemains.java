@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * All that the survivors know of one shard, and the decision that follows from it. API: internal.
+ * All that the survivors know of one shard, and the decision that follows from it.
  *
  * @param recorded the shard in the metadata, which may be out of date
  * @param intended the next generation of a recovery that has not finished

@@ -1,6 +1,4 @@
 /**
  * Decides what becomes of each shard when nodes are lost, and which survivor continues it. Pure.
- *
- * <p>API: stable.
  */
 package io.quorate.failover.recovery.plan;

@@ -2,12 +2,15 @@ package io.quorate.statemachine.access;
 
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One node's policy and audit log, shared by its ports. Without a policy, every caller may do everything. Thread-safe. */
+@Stable
 public final class AccessControl {
     private static final Logger log = LoggerFactory.getLogger("io.quorate.audit");
     private static final String ANONYMOUS = "anonymous";
@@ -68,6 +71,7 @@ public final class AccessControl {
      * @param certificate the caller's own certificate, which TLS has verified
      * @param authorization the value of the request's {@code Authorization} header
      */
+    @Internal
     public Caller identify(Optional<X509Certificate> certificate, Optional<String> authorization) {
         Optional<AccessPolicy> current = policy;
         if (current.isEmpty()) {
@@ -90,6 +94,7 @@ public final class AccessControl {
      * @param action what the caller asks for, such as {@code POST /api/v1/shards}
      * @throws PermissionDeniedException if the caller lacks the role
      */
+    @Internal
     public void require(Caller caller, AccessRole needed, String action) {
         if (!caller.has(needed)) {
             throw new PermissionDeniedException(deny(caller, needed, action));
@@ -97,6 +102,7 @@ public final class AccessControl {
     }
 
     /** Writes to the audit log that a caller lacks a role, and returns the message for the caller. */
+    @Internal
     public String deny(Caller caller, AccessRole needed, String action) {
         return refuse(
                 caller,
@@ -106,6 +112,7 @@ public final class AccessControl {
     }
 
     /** Writes to the audit log that a caller lacks a role on a shard, and returns the message for the caller. */
+    @Internal
     public String deny(Caller caller, AccessRole needed, ShardId shard, String action) {
         return caller.shards().equals(ShardRoles.NONE)
                 ? deny(caller, needed, action)
@@ -126,11 +133,13 @@ public final class AccessControl {
     }
 
     /** Writes an administrative action to the audit log. The text is escaped and truncated. */
+    @Internal
     public void audit(Caller caller, String action) {
         audit.action(caller.name(), action, origin(caller));
     }
 
     /** Writes a refusal for another reason than a role, such as a foreign origin. Refusals are rate-limited in the log. */
+    @Internal
     public void auditRefusal(Caller caller, String reason) {
         audit.refusal(
                 limitedAs(caller),

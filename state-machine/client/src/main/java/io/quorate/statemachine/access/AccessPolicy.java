@@ -1,5 +1,7 @@
 package io.quorate.statemachine.access;
 
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -14,6 +16,7 @@ import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
 
 /** Gives roles to certificates, by their common name, and to tokens, by their hash. Everyone else has none. Immutable. */
+@Stable
 public final class AccessPolicy {
     private static final String ANY = "*";
 
@@ -49,6 +52,7 @@ public final class AccessPolicy {
     }
 
     /** Identifies the subject of a certificate that TLS has verified. It has a role only if it has exactly one common name. */
+    @Internal
     public Caller ofCertificate(X500Principal subject) {
         return commonName(subject)
                 .flatMap(name -> NamePatterns.best(certificates.keySet(), name))
@@ -58,11 +62,13 @@ public final class AccessPolicy {
     }
 
     /** Identifies the holder of a token. The time that this takes does not depend on how much of the token is right. */
+    @Internal
     public Caller ofToken(String secret) {
         return ofTokenHash(AccessToken.hash(secret));
     }
 
-    /** Identifies the holder of a token that another cluster has verified. API: internal. */
+    /** Identifies the holder of a token that another cluster has verified. */
+    @Internal
     public Caller ofTokenHash(byte[] hash) {
         Caller found = new Caller("unknown token", false, Optional.empty());
         for (Map.Entry<String, Caller> token : tokens.entrySet()) {
@@ -73,7 +79,8 @@ public final class AccessPolicy {
         return found;
     }
 
-    /** Returns the hashes of all tokens that have a caller's name, in hexadecimal; none for a certificate. API: internal. */
+    /** Returns the hashes of all tokens that have a caller's name, in hexadecimal; none for a certificate. */
+    @Internal
     public List<String> tokenHashesOf(Caller caller) {
         return tokens.entrySet().stream()
                 .filter(token -> token.getValue().name().equals(caller.name()))

@@ -1,8 +1,10 @@
 package io.quorate.statemachine.access;
 
+import io.quorate.topology.api.Stable;
 import java.util.Locale;
 
 /** What a caller may do. Each role includes the ones before it. */
+@Stable
 public enum AccessRole {
     /** Reads the data of every shard, and the cluster's status. */
     READER,

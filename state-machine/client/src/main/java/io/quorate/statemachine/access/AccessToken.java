@@ -1,5 +1,6 @@
 package io.quorate.statemachine.access;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.io.ByteOrderMark;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +15,7 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /** A bearer token (RFC 6750). Nodes keep only its hash. Neither {@link #toString} nor any error message shows the secret. */
+@Stable
 public final class AccessToken {
     /** The start of every generated token, by which secret scanners can recognize it. */
     public static final String PREFIX = "quorate_";

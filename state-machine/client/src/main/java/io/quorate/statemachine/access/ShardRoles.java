@@ -1,6 +1,7 @@
 package io.quorate.statemachine.access;
 
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.util.Map;
 import java.util.Optional;
 
@@ -9,6 +10,7 @@ import java.util.Optional;
  *
  * @param byPattern the roles by a shard's name, or by a prefix that ends in {@code *}
  */
+@Stable
 public record ShardRoles(Map<String, AccessRole> byPattern) {
     public static final ShardRoles NONE = new ShardRoles(Map.of());
 

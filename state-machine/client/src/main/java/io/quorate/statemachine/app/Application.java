@@ -1,5 +1,6 @@
 package io.quorate.statemachine.app;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
@@ -15,6 +16,7 @@ import java.util.function.Predicate;
  * {@link LogEntry#timestampMillis()}), no randomness (use {@link LogEntry#random()}), no field that survives the call, no
  * iteration order of a hash map in a result. The test kit checks this.
  */
+@Stable
 public interface Application {
     /** Name that shards ask for, for example {@code kv}: lower-case letters, digits and dashes. */
     String name();

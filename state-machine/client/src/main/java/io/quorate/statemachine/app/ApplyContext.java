@@ -1,9 +1,12 @@
 package io.quorate.statemachine.app;
 
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 
 /** What Quorate offers to an apply function besides the entry. It is valid only during the call. */
+@Stable
 public interface ApplyContext {
     /** Returns the version of the apply function that the log agreed on for this entry, as {@link StateTransaction#applyVersion} does. */
     int applyVersion();
@@ -16,7 +19,8 @@ public interface ApplyContext {
         return entry.lsn().value();
     }
 
-    /** Returns a number that changes where a split, a promotion, a restore or a recovery continues the log. API: internal. */
+    /** Returns a number that changes where a split, a promotion, a restore or a recovery continues the log. */
+    @Internal
     default long timelineOf(LogEntry entry) {
         return 0;
     }

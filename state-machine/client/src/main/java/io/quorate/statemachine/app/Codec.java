@@ -1,11 +1,13 @@
 package io.quorate.statemachine.app;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.util.function.Function;
 
 /** Converts commands, queries or results to bytes and back. Commands stay in the log, so later builds must decode them too. */
+@Stable
 public interface Codec<T> {
 
     /** Text as UTF-8. */

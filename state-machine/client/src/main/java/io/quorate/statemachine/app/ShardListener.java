@@ -1,5 +1,6 @@
 package io.quorate.statemachine.app;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.LogEntry;
@@ -9,6 +10,7 @@ import io.quorate.wal.log.Lsn;
  * Hears when a node leads a shard. Each registered listener has a thread of its own, which makes one call at a time. A call that blocks
  * delays only this listener, and an exception is logged and otherwise ignored.
  */
+@Stable
 public interface ShardListener {
     /**
      * This node leads, accepts writes, and has applied all that earlier leaders committed. The leader of a standby hears this only after

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.app;
 
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 
@@ -7,6 +9,7 @@ import java.util.Optional;
  * What an apply function reads and writes; reads see the writes made before them. A scan does not see the
  * writes of its own visitor. Valid during the call only.
  */
+@Stable
 public interface StateTransaction extends StateView, ApplyContext {
     /**
      * The version of the apply function that the log agreed on for this entry: do as that version does, whatever this build
@@ -43,10 +46,12 @@ public interface StateTransaction extends StateView, ApplyContext {
         deleteRange(prefix, StateView.endOfPrefix(prefix));
     }
 
-    /** Keeps the entry's writes and timers so far, for a library that applies several commands in one entry. API: internal. */
+    /** Keeps the entry's writes and timers so far, for a library that applies several commands in one entry. */
+    @Internal
     default void keepChanges() {}
 
-    /** Takes back the writes and timers since the last {@link #keepChanges}. API: internal. */
+    /** Takes back the writes and timers since the last {@link #keepChanges}. */
+    @Internal
     default void undoChanges() {
         throw new UnsupportedOperationException(getClass().getName() + " cannot undo a part of an entry");
     }

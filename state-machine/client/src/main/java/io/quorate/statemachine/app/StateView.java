@@ -1,5 +1,7 @@
 package io.quorate.statemachine.app;
 
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** An ordered map from key to value, to be read. Keys are ordered as unsigned bytes. */
+@Stable
 public interface StateView {
     Optional<Bytes> get(Bytes key);
 
@@ -49,7 +52,8 @@ public interface StateView {
         return true;
     }
 
-    /** Returns whether the shard {@linkplain #owns owns} all keys from one up to before another, or to the end. API: internal. */
+    /** Returns whether the shard {@linkplain #owns owns} all keys from one up to before another, or to the end. */
+    @Internal
     default boolean ownsAll(Bytes from, Optional<Bytes> to) {
         return true;
     }

@@ -1,11 +1,13 @@
 package io.quorate.statemachine.app;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 
 /**
  * The timers of a shard, which are part of its replicated state. When one is due, the leader appends its command, and {@code apply} gets
  * that like any other entry, exactly once. A refusal undoes what its entry did with timers. Valid only during the call of {@code apply}.
  */
+@Stable
 public interface Timers {
     /** The most bytes that a timer's id and command may have together. */
     int MAX_BYTES = 200 << 10;

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.app;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  * <p>Each run constructs a new instance, configures it, fills the shard, measures commands or queries, and checks the state. Network threads
  * call {@link #command} and {@link #query} concurrently, so these must be quick and must not block.
  */
+@Stable
 public interface WorkloadGenerator {
     /** Returns the {@link Application#name} of the application that takes the commands. */
     String application();

@@ -1,6 +1,4 @@
 /**
  * Decides which replicas may serve, from facts that only grow and that any node can pass on without a quorum. Pure.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.authority;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
 
-/** Lets a node carry the calls of its own client. API: internal. */
+/** Lets a node carry the calls of its own client. */
 @FunctionalInterface
 public interface CallRouting {
 

@@ -6,6 +6,7 @@ import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.net.TokenHeader;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.api.Stable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -30,6 +31,7 @@ import org.apache.ratis.grpc.GrpcTlsConfig;
  *     grows, up to 24 s, for a node that has just answered late
  * @param token identifies the client in place of a certificate; it needs TLS
  */
+@Stable
 public record ClientConfig(
         List<String> seeds,
         Optional<ClusterId> cluster,

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.net.RatisVersions;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.engine.ThreadOwner;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.apache.ratis.util.NettyUtils;
  * Threads that many clients of a process share, each of which keeps connections of its own: a thread for each client would be woken
  * for each answer. Thread-safe.
  */
+@Stable
 public final class ClientThreads implements AutoCloseable {
     private static final long STOP_MILLIS = 500;
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** Gives threads to what is built on a client. It is separate from {@link QuorateClient}, whose methods are stable. API: internal. */
+/** Gives threads to what is built on a client. It is separate from {@link QuorateClient}, whose methods are stable. */
 public final class ClientWorkers {
     private ClientWorkers() {}
 

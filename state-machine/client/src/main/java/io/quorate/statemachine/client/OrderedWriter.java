@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Rejected;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
  * <p>A leader of release 0.4 or earlier can, in rare cases, log an append after one that it has refused. The LSNs of the outcomes
  * show that.
  */
+@Stable
 public final class OrderedWriter implements AutoCloseable {
     private static final Rejected FAILED =
             new Rejected(RejectReason.INVALID, "an earlier append of this ordered writer failed");

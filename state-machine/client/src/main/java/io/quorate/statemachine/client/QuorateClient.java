@@ -3,6 +3,8 @@ package io.quorate.statemachine.client;
 import io.quorate.statemachine.net.library.Library;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.engine.ThreadOwner;
 import java.util.List;
 import java.util.Objects;
@@ -19,6 +21,7 @@ import java.util.concurrent.ConcurrentMap;
  *
  * <p>{@link #close} completes what is outstanding: as rejected what certainly was not logged, as indeterminate everything else.
  */
+@Stable
 public final class QuorateClient implements AutoCloseable {
     private static final long GOODBYE_NANOS = 500_000_000;
     private static final CallRouting NETWORK = (address, loop) -> List.of();
@@ -130,6 +133,7 @@ public final class QuorateClient implements AutoCloseable {
     }
 
     /** What the client did so far. */
+    @Internal
     public ClientStatistics statistics() {
         ClientCounters counters = loop.counters();
         return new ClientStatistics(

@@ -2,12 +2,14 @@ package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.client.core.ReplicaChoice;
 import io.quorate.statemachine.client.core.ReplicaView;
+import io.quorate.topology.api.Stable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /** Which replica serves a read; what it may answer is the consistency's business. */
+@Stable
 public enum ReadPreference implements ReplicaChoice {
     /** The leader. */
     PRIMARY {

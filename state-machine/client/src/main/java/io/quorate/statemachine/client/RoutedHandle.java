@@ -5,7 +5,7 @@ import io.quorate.wal.log.FencingToken;
 import java.util.List;
 import java.util.UUID;
 
-/** A handle that finds its shard by a route. API: internal. */
+/** A handle that finds its shard by a route. */
 public interface RoutedHandle extends ShardClient {
     /**
      * No leadership has this token, because timelines count from 1. A shard looks up an append's idempotency key before it checks the

@@ -2,6 +2,7 @@ package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.wal.log.Bytes;
@@ -36,6 +37,7 @@ import java.util.concurrent.ExecutionException;
  * threads complete the later futures, so callbacks must be thread-safe. Blocking methods never wait for a callback, and throw
  * {@code IllegalStateException} in one.
  */
+@Stable
 public interface ShardClient {
     ShardId id();
 

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.app.Codec;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * A view of a {@link ShardClient} with typed requests and results, and with its session and defaults. Make a second view if queries
  * have other types than commands. Thread-safe.
  */
+@Stable
 public final class TypedShard<Q, R> {
 
     /** An append gave no result. Its {@link #outcome} says whether it took effect. */

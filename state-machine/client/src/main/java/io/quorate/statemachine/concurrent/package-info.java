@@ -1,6 +1,4 @@
 /**
  * Small concurrency tools that the other packages share. They know nothing of shards or engines.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.concurrent;

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.host;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import java.util.Objects;
@@ -10,6 +11,7 @@ import java.util.Objects;
  * @param applied LSN of the state that all reads of the query saw; a token for a later {@code Session} read
  * @param revision that of the same state; a token for a later {@code After} read
  */
+@Stable
 public record QueryResult(Lsn applied, Bytes value, long revision) {
     /** An answer from a state whose revision is its LSN. */
     public QueryResult(Lsn applied, Bytes value) {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.kv;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.Optional;
  * 4 expiring put u16 key length, key, u64 milliseconds, value
  * </pre>
  */
+@Stable
 public sealed interface KvCommand {
     /** Conditions or writes of one transaction. */
     int MAX_PARTS = 0xffff;

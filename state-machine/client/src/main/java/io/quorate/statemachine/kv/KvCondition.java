@@ -1,10 +1,12 @@
 package io.quorate.statemachine.kv;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.Objects;
 import java.util.Optional;
 
 /** What must hold of a key for a transaction to write. Keys have 1 to 65,535 bytes. */
+@Stable
 public sealed interface KvCondition {
     Bytes key();
 

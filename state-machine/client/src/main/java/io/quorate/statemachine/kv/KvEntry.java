@@ -1,5 +1,6 @@
 package io.quorate.statemachine.kv;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.Objects;
 
@@ -10,6 +11,7 @@ import java.util.Objects;
  * @param value may be empty
  * @param version revision of the command that wrote it, from 1; changes with every write, also of an equal value
  */
+@Stable
 public record KvEntry(Bytes key, Bytes value, long version) {
     public KvEntry {
         KvKeys.check(key);

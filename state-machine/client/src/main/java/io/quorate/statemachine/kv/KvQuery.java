@@ -1,5 +1,6 @@
 package io.quorate.statemachine.kv;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.util.Objects;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * 2 range  u32 limit, u16 length, first key, u8 1 if there is an end, [end]
  * </pre>
  */
+@Stable
 public sealed interface KvQuery {
     /** Entries of one answer. */
     int MAX_LIMIT = 10_000;

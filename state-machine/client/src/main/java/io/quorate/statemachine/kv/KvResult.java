@@ -1,5 +1,6 @@
 package io.quorate.statemachine.kv;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * 3 page    u32 entries, entries, u8 1 if there is more, [next key]
  * </pre>
  */
+@Stable
 public sealed interface KvResult {
     /** Bytes of keys and values in one page; exceeded only by a page of one entry. */
     int MAX_PAGE_BYTES = 1 << 20;

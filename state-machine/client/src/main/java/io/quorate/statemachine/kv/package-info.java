@@ -12,6 +12,6 @@
  *
  * <p>Guarantees: every command is atomic; a condition that does not hold is an answer, not a refusal; a malformed command is refused
  * and changes nothing; an answer to a query is bounded in bytes. Decoders accept any bytes and answer with a value or a {@link
- * io.quorate.wal.log.CorruptFormatException}. API: stable.
+ * io.quorate.wal.log.CorruptFormatException}.
  */
 package io.quorate.statemachine.kv;

@@ -7,6 +7,6 @@
  * writer sessions and truncations take LSNs too.
  *
  * <p>Guarantees: an answer is bounded in entries and bytes; a command does a bounded amount of work. Decoders accept any bytes and
- * answer with a value or a {@link io.quorate.wal.log.CorruptFormatException}. API: stable.
+ * answer with a value or a {@link io.quorate.wal.log.CorruptFormatException}.
  */
 package io.quorate.statemachine.logapp;

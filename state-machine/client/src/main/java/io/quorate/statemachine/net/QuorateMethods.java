@@ -3,7 +3,7 @@ package io.quorate.statemachine.net;
 import io.quorate.statemachine.wire.WireMessage;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 
-/** The methods that a node serves. API: internal; the names are part of the protocol. */
+/** The methods that a node serves. The names are part of the protocol. */
 public final class QuorateMethods {
     public static final String CLIENT_SERVICE = "quorate.v1.Client";
     public static final String ADMIN_SERVICE = "quorate.v1.Admin";

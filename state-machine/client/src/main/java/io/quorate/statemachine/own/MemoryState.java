@@ -1,5 +1,6 @@
 package io.quorate.statemachine.own;
 
+import io.quorate.topology.api.Stable;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
  * A state of objects in memory, which is saved as one stream. {@link StatefulApplication#open} returns an empty one, and Quorate
  * fills it.
  */
+@Stable
 public interface MemoryState extends OwnState {
     /** The name of the file that holds the stream. */
     String FILE = "state";

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.own;
 
 import io.quorate.statemachine.app.ApplyContext;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
@@ -15,6 +16,7 @@ import java.util.function.Predicate;
  * <p>Queries may run beside each other. Every other method runs alone, so the state needs no lock, and a slow call delays writes. A
  * {@link #view} lets queries and digests run beside writes.
  */
+@Stable
 public interface OwnState {
     /**
      * Applies one entry. The result and the new state must depend only on the entry and the old state. Nothing is rolled back, so a

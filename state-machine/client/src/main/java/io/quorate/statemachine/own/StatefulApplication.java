@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * An application that keeps its own state instead of keys and values in Quorate's store. It is registered, loaded from a jar and checked
  * like any other {@link Application}. Its shards need feature level 9.
  */
+@Stable
 public interface StatefulApplication extends Application {
     /**
      * Opens a state. Each call must return a new object that shares nothing mutable with others: a recovery, for example, opens a second

@@ -1,4 +1,4 @@
 /**
- * Applications that keep their own state, in memory or in files. They store no position and sync no file. API: stable.
+ * Applications that keep their own state, in memory or in files. They store no position and sync no file.
  */
 package io.quorate.statemachine.own;

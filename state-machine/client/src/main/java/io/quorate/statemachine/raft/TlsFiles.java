@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.topology.api.Stable;
 import java.nio.file.Path;
 import java.util.Objects;
 
@@ -12,6 +13,7 @@ import java.util.Objects;
  * @param trusted certificates of the authorities whose peers are trusted
  * @param mutual true if clients and peers must show a certificate, too
  */
+@Stable
 public record TlsFiles(Path certificate, Path privateKey, Path trusted, boolean mutual) {
     /** The one version of TLS that servers speak. */
     public static final String PROTOCOL = "TLSv1.3";

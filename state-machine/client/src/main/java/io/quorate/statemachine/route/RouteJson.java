@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Routes as JSON: {@code {"hash": ["a", "b"]}}, or {@code {"ranges": [{"to": "m", "shard": "a"}, {"from": "m", "shard": "b"}]}}. API: internal.
+ * Routes as JSON: {@code {"hash": ["a", "b"]}}, or {@code {"ranges": [{"to": "m", "shard": "a"}, {"from": "m", "shard": "b"}]}}.
  */
 public final class RouteJson {
     /** Before the names of routes in the cluster's metadata. */

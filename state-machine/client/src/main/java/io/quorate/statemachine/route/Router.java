@@ -6,6 +6,7 @@ import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -26,6 +27,7 @@ import java.util.function.Function;
  * <p>Looks at the route every 15 seconds, and at once where a shard refuses what it is sent. So reads that take what a single replica has
  * (EVENTUAL, SESSION) may go by a route as old as that. Where the cluster's metadata cannot be read the route that is known stays in use.
  */
+@Stable
 public final class Router implements ShardSet {
     private final QuorateClient client;
     private final String name;

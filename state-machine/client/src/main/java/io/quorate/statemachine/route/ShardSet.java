@@ -5,6 +5,7 @@ import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.time.Duration;
 import java.util.Collection;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The shards among which some keys are divided, whichever those are at the time: a {@link Router}, or its stand-in in a unit test. */
+@Stable
 public interface ShardSet {
     /** Returns the shard that owns all these keys, as {@link Router#atAll} does. */
     ShardClient atAll(Collection<Bytes> keys);

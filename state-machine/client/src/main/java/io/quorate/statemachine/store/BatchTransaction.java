@@ -99,7 +99,7 @@ public final class BatchTransaction implements StateTransaction {
         return revisions.applyAsLong(entry);
     }
 
-    /** Sets what {@link #timelineOf} returns. API: internal. */
+    /** Sets what {@link #timelineOf} returns. */
     public void useTimelines(ToLongFunction<LogEntry> ofShard) {
         timelines = ofShard;
     }
@@ -109,7 +109,7 @@ public final class BatchTransaction implements StateTransaction {
         return timelines.applyAsLong(entry);
     }
 
-    /** Sets what {@link #keepChanges} and {@link #undoChanges} do to the timers and to the digest of outcomes. API: internal. */
+    /** Sets what {@link #keepChanges} and {@link #undoChanges} do to the timers and to the digest of outcomes. */
     public void useTimerSavepoints(Runnable keep, Runnable undo) {
         keepTimers = keep;
         undoTimers = undo;
@@ -137,7 +137,7 @@ public final class BatchTransaction implements StateTransaction {
         return wallClock.applyAsLong(entry);
     }
 
-    /** Sets what {@link #featureLevel} returns. API: internal. */
+    /** Sets what {@link #featureLevel} returns. */
     public void useFeatureLevel(IntSupplier ofShard) {
         featureLevel = ofShard;
     }
@@ -157,7 +157,7 @@ public final class BatchTransaction implements StateTransaction {
         return ownership.test(routingKey);
     }
 
-    /** Sets what {@link #ownsAll} returns. API: internal. */
+    /** Sets what {@link #ownsAll} returns. */
     public void useRangeOwnership(BiPredicate<Bytes, Optional<Bytes>> ofShard) {
         rangeOwnership = ofShard;
     }
@@ -167,7 +167,7 @@ public final class BatchTransaction implements StateTransaction {
         return rangeOwnership.test(from, to);
     }
 
-    /** Sets who hears of {@link #reportFailure}. API: internal. */
+    /** Sets who hears of {@link #reportFailure}. */
     public void useFailures(Consumer<RuntimeException> ofShard) {
         failures = ofShard;
     }
@@ -177,7 +177,7 @@ public final class BatchTransaction implements StateTransaction {
         failures.accept(failure);
     }
 
-    /** Sets what {@link #forgetKeyIfRefused} does. API: internal. */
+    /** Sets what {@link #forgetKeyIfRefused} does. */
     public void useAnswers(Runnable ofShard) {
         forgetKey = ofShard;
     }

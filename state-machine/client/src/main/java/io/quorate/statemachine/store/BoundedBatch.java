@@ -8,7 +8,7 @@ import java.util.Optional;
  * as a part, and they read it from there. Where the parts end depends on the heap, so nothing that a transaction returns may depend on it.
  *
  * <p>For the same reason, a failure is final: an application may catch the exception, and what it then writes must not be stored. The
- * thread that writes owns an instance, and ends it with {@link #commit} or {@link #discard}. API: internal.
+ * thread that writes owns an instance, and ends it with {@link #commit} or {@link #discard}.
  */
 public final class BoundedBatch {
     /** Each keyspace may take this much heap without asking the store. It is also the least that is asked for. */

@@ -3,7 +3,7 @@ package io.quorate.statemachine.store;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 
-/** Hears of a transaction's changes, in the same way whatever the heap and the kind of store. API: internal. */
+/** Hears of a transaction's changes, in the same way whatever the heap and the kind of store. */
 public interface ChangeObserver {
     /** @param value empty for a deletion */
     void changed(Bytes key, Optional<Bytes> value);

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The disjoint ranges that a batch deletes from the store before its other changes are made. Immutable. API: internal. */
+/** The disjoint ranges that a batch deletes from the store before its other changes are made. Immutable. */
 public final class DeletedRanges {
     public static final DeletedRanges NONE = new DeletedRanges(new TreeMap<>());
 

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /**
  * A bounded cache of disjoint key ranges in which a scan has nothing to find, so that it can jump over runs of deleted keys. Forgetting a
- * gap costs time and never changes a result. Not thread-safe. API: internal.
+ * gap costs time and never changes a result. Not thread-safe.
  */
 public final class KeyGaps {
     /** The bound after every key. It is recognized by its identity, so compare bounds only with {@link #isBefore}. */

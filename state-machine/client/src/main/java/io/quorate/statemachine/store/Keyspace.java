@@ -1,6 +1,9 @@
 package io.quorate.statemachine.store;
 
+import io.quorate.topology.api.Stable;
+
 /** The separate key ranges of a state, written atomically together. */
+@Stable
 public enum Keyspace {
     /** The application's. */
     USER,

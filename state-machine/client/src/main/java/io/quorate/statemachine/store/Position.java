@@ -1,5 +1,6 @@
 package io.quorate.statemachine.store;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
  * @param index consensus index of the last consensus entry applied, from 0; -1 before the first
  * @param clusterTimeMillis cluster time of the last batch applied
  */
+@Stable
 public record Position(Lsn lsn, long term, long index, long clusterTimeMillis) {
     /** Before anything was applied. */
     public static final Position START = new Position(Lsn.ZERO, 0, -1, 0);

@@ -8,7 +8,7 @@ import java.util.HexFormat;
 
 /**
  * Computes the SHA-256 of a {@link StateDigest}. It gathers the rows in a buffer, because the JDK hashes long arrays much faster than many short
- * pieces. Not thread-safe. API: internal.
+ * pieces. Not thread-safe.
  */
 public final class RowDigest {
     private static final int BUFFER_BYTES = 8 << 10;

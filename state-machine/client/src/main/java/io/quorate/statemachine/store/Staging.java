@@ -5,7 +5,7 @@ import io.quorate.statemachine.app.StateView;
 /**
  * A store's help with one batch that does not fit into the heap, or that deletes ranges. Parts of the batch are written early. Until the
  * write that {@link #complete} announces, the store's views, snapshots and checkpoints show none of them. The thread that writes owns an
- * instance. API: internal.
+ * instance.
  */
 public interface Staging extends AutoCloseable {
     /** Takes heap for the batch from what all stores share, until the close. Returns false if there is not so much. */

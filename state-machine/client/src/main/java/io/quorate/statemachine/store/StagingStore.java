@@ -2,7 +2,7 @@ package io.quorate.statemachine.store;
 
 import java.util.Optional;
 
-/** A store that can take a batch in parts. Other stores get each batch whole, and a deleted range as single keys. API: internal. */
+/** A store that can take a batch in parts. Other stores get each batch whole, and a deleted range as single keys. */
 public interface StagingStore {
     /** Begins the {@link Staging} of the next batch. A wrapper returns empty if the store inside it has none. */
     Optional<Staging> stage();

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.store;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.EnumMap;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.Optional;
  *
  * <p>A value of {@link Optional#empty()} removes its key.
  */
+@Stable
 public final class StateBatch {
     private final EnumMap<Keyspace, PendingChanges> changes = new EnumMap<>(Keyspace.class);
     private final Optional<BoundedBatch> bounds;

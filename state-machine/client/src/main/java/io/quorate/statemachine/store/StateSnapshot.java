@@ -1,8 +1,10 @@
 package io.quorate.statemachine.store;
 
 import io.quorate.statemachine.app.StateView;
+import io.quorate.topology.api.Stable;
 
 /** A state that stands still while others write on. To be closed. */
+@Stable
 public interface StateSnapshot extends AutoCloseable {
     Position position();
 

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.store;
 
 import io.quorate.statemachine.app.StateView;
+import io.quorate.topology.api.Stable;
 import java.nio.file.Path;
 
 /**
@@ -9,6 +10,7 @@ import java.nio.file.Path;
  * <p>One thread writes; reads, snapshots and checkpoints come from any thread meanwhile. A store is opened by its {@link
  * StateStoreFactory} from a checkpoint or empty; what was written after the last checkpoint is written again from the log.
  */
+@Stable
 public interface StateStore extends AutoCloseable {
     /** Position of the last batch written. */
     Position position();

@@ -1,6 +1,9 @@
 package io.quorate.statemachine.store;
 
+import io.quorate.topology.api.Stable;
+
 /** The storage engine or the disk failed; the message says at what, where, and what to do. */
+@Stable
 public final class StateStoreException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,11 +1,13 @@
 package io.quorate.statemachine.store;
 
+import io.quorate.topology.api.Stable;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** Opens stores. A node may open those of several shards at once, on threads of its own. */
+@Stable
 public interface StateStoreFactory {
     /**
      * Opens a store at the position of a checkpoint, or empty. What lies in the live directory is removed first: a restart never

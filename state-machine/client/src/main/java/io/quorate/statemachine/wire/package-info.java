@@ -5,6 +5,6 @@
  * answers to consecutive requests that differ in nothing but consecutive LSNs share one run. Guarantees: frames are covered by
  * a checksum of the message, records by their own, made by the writer and never recomputed; decoders accept any bytes and
  * answer with a value or a {@link io.quorate.wal.log.CorruptFormatException}; unknown versions, kinds and flags are refused by
- * name. API: internal, the format is versioned.
+ * name. The format is versioned.
  */
 package io.quorate.statemachine.wire;

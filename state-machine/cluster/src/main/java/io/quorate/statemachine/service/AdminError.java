@@ -1,5 +1,6 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.topology.api.Stable;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -7,8 +8,9 @@ import java.util.stream.Stream;
 
 /**
  * The kinds of {@link AdminException}. Their names are those in the JSON of commands and of the HTTP API. Later releases may add kinds, so a
- * switch needs a default. API: stable.
+ * switch needs a default.
  */
+@Stable
 public enum AdminError {
     // The call did not arrive, or its answer did not.
 

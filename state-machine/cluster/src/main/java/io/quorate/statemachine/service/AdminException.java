@@ -1,8 +1,10 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.topology.api.Stable;
 import java.util.Objects;
 
 /** An administrative operation was refused or failed; the error has a name for programs. */
+@Stable
 public final class AdminException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

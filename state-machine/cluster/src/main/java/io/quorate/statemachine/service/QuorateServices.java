@@ -53,7 +53,7 @@ public final class QuorateServices implements GrpcServices.Customizer {
         return port.install(builder);
     }
 
-    /** Returns true while the port has as many clients as it takes. API: internal. */
+    /** Returns true while the port has as many clients as it takes. */
     public boolean refusesClients() {
         return clientPort.filter(PortLimits::refusesClients).isPresent();
     }

@@ -4,7 +4,5 @@
  * <p>Guarantees: a standby is sent each entry from where it is, in order, as long as the slot holds the log; where the log does not reach back
  * that far, the state comes first. Nothing is confirmed before a majority of the standby has it on disk. A slow standby holds nobody else
  * back, but the log on this side.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.ship;

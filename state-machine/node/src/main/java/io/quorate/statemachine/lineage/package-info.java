@@ -3,7 +3,5 @@
  *
  * <p>Guarantees: a primary stops taking writes once its node has heard of a successor, and both clusters call each other until it has.
  * Merging only adds knowledge, so any node may pass it on, and no quorum is needed.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.lineage;

@@ -34,6 +34,8 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
@@ -54,11 +56,12 @@ import java.util.function.Consumer;
 
 /**
  * What an operator does with a cluster, over the network: every method may be repeated after any failure and then goes on where it
- * was. Blocking; failures are {@link AdminException}s by name. API: stable.
+ * was. Blocking; failures are {@link AdminException}s by name.
  *
  * <p>An instance talks to one cluster: the one given to {@link #bindTo}, or else the one that its seeds name when it is first used.
  * Seeds of different clusters are refused with {@code WRONG_CLUSTER}, and a node of another cluster is treated as one that is down.
  */
+@Stable
 public final class ClusterAdmin implements AutoCloseable {
     private final ClusterCalls calls;
     private final MemberChanges members;
@@ -250,6 +253,7 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     /** The topology as a whole, which this changes step by step. */
+    @Internal
     public ClusterTopology topology() {
         return new ClusterTopology(this, calls, members);
     }
@@ -358,6 +362,7 @@ public final class ClusterAdmin implements AutoCloseable {
      *
      * @throws AdminException {@code REFUSED} if the shard knows of no such standby
      */
+    @Internal
     public LogFork findFork(ShardId shard) {
         return ForkOperations.ask(calls, shard);
     }
@@ -388,6 +393,7 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     /** Which of the committed entries from {@code first} to {@code last}, both included, had no effect. */
+    @Internal
     public EntryOutcomes outcomes(ShardId shard, Lsn first, Lsn last) {
         return OutcomeOperations.ask(calls, shard, Optional.empty(), first, last);
     }
@@ -398,6 +404,7 @@ public final class ClusterAdmin implements AutoCloseable {
      *
      * @throws AdminException {@code REFUSED} if the slot is paused, invalidated or dropped
      */
+    @Internal
     public EntryOutcomes outcomes(ShardId shard, String slot, Lsn first, Lsn last) {
         return OutcomeOperations.ask(calls, shard, Optional.of(slot), first, last);
     }

@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * One look at a cluster. API: stable.
+ * One look at a cluster.
  *
  * @param nodes what each node says of itself and of its shards; of one that does not answer its {@code address} and the {@code error}
  * @param registered the nodes of the cluster, as its metadata lists them: {@code peer}, {@code address}; empty where that cannot be

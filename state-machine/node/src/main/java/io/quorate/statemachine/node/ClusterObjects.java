@@ -19,6 +19,8 @@ import io.quorate.statemachine.stripe.GrpcChunkNodes;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.topology.layout.Redundancy;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.stripe.StripeCommand;
@@ -39,7 +41,8 @@ import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.LoggerFactory;
 
-/** The striped objects of a shard, over the network. Blocking; thread-safe. API: stable. */
+/** The striped objects of a shard, over the network. Blocking; thread-safe. */
+@Stable
 public final class ClusterObjects implements AutoCloseable {
     private final ClusterCalls calls;
     private final ShardId shard;
@@ -62,6 +65,7 @@ public final class ClusterObjects implements AutoCloseable {
     }
 
     /** The objects, to be written and read. */
+    @Internal
     public StripedStore store() {
         return new StripedStore(new Log(), nodes);
     }
@@ -77,6 +81,7 @@ public final class ClusterObjects implements AutoCloseable {
      *
      * @throws IOException if the shard's leader cannot be asked
      */
+    @Internal
     public Listing list() throws IOException {
         return new Log().objects();
     }

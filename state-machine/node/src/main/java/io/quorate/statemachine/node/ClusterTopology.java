@@ -46,7 +46,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The topology of a cluster, over the network: how it is, and the steps that change it. Blocking. API: stable. */
+/** The topology of a cluster, over the network: how it is, and the steps that change it. Blocking. */
 public final class ClusterTopology {
     private final ClusterAdmin admin;
     private final ClusterCalls calls;

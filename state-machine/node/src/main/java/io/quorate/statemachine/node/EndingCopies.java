@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 
 /**
  * Prepares the orderly end of a shard's copies, readers and striped files. It lets the standbys receive what was acknowledged, and says
- * what will be lacking. Blocking. API: internal.
+ * what will be lacking. Blocking.
  */
 public record EndingCopies(ClusterCalls calls, ShardId shard) {
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);

@@ -6,7 +6,7 @@ import io.quorate.topology.ShardId;
 import java.util.List;
 
 /**
- * What one call of {@link NodeEvacuation} did, or would do. API: stable.
+ * What one call of {@link NodeEvacuation} did, or would do.
  *
  * @param moves the replicas that were moved
  * @param chunkShards the shards whose striped files had chunks on the node

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 
 /**
  * What an evacuation has decided and done, and which step follows from it. It holds only what the cluster cannot say again. Pure.
- * API: internal.
  *
  * @param chunkUse the node's setting before the evacuation; present once its checks have passed
  * @param begun the moves that may have changed a shard's members and have not finished, oldest first

@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 
 /**
  * Takes the steps that an {@link EvacuationState} names. A step that fails for one shard becomes a problem in the report, so an evacuation
- * always ends. Blocking; one thread owns it. API: internal.
+ * always ends. Blocking; one thread owns it.
  */
 public final class EvacuationSteps {
     private static final long PROGRESS_STEP_BYTES = 64 << 20;
@@ -352,7 +352,6 @@ public final class EvacuationSteps {
      * Returns the next step of an abort, or nothing at its end. Finished moves stay. Each begun one is withdrawn or finished.
      *
      * @throws AdminException {@code REFUSED} if the node has been removed, or if its removal may have been sent
-     *
      */
     public Optional<Runnable> nextOfAbort() {
         if (removed) {

@@ -20,6 +20,8 @@ import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.archive.AllowedPlaces;
 import io.quorate.wal.io.Cleanup;
@@ -39,8 +41,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 /**
  * Configures and starts a {@link QuorateNode}. The defaults suit a few shards on a local network. Each setter throws {@link
  * IllegalArgumentException} for an invalid value. Nothing is opened before {@link #start}, which may be called again to restart a node
- * that was closed. Not thread-safe. API: stable.
+ * that was closed. Not thread-safe.
  */
+@Stable
 public final class NodeBuilder {
     private final NodeId node;
     private final String address;
@@ -265,6 +268,7 @@ public final class NodeBuilder {
     }
 
     /** Configures standbys over HTTP and the stores of archives. Standbys over gRPC need no setting, and archives in directories only {@link #archivePlaces}. */
+    @Internal
     public NodeBuilder shipping(ShippingConfig config) {
         this.shipping = Objects.requireNonNull(config, "config");
         return this;
@@ -317,6 +321,7 @@ public final class NodeBuilder {
         return access;
     }
 
+    @Internal
     public ShippingConfig shipping() {
         return archivePlaces.map(shipping::withArchivePlaces).orElse(shipping);
     }

@@ -11,7 +11,7 @@ import java.util.Set;
 /**
  * Moves all replicas and chunks off a node, which may be dead or alive. Shards move one at a time, each by {@link
  * ClusterAdmin#replacePeer(ShardId, NodeId, String)}. A shard that cannot move is named in the report, and the others move all the same. A
- * call that is repeated continues where the last one stopped. Blocking; immutable. API: stable.
+ * call that is repeated continues where the last one stopped. Blocking; immutable.
  */
 public final class NodeEvacuation {
     private final ClusterAdmin admin;

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
-/** Attaches modules to a node. It is separate from {@link QuorateNode}, whose methods are stable. API: internal. */
+/** Attaches modules to a node. It is separate from {@link QuorateNode}, whose methods are stable. */
 public final class NodeModules {
     private NodeModules() {}
 

@@ -79,6 +79,8 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.engine.ContextLoader;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
@@ -111,8 +113,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One node: opens its data directory, waits to become part of a cluster if it is not part of one, then serves shards, clients and
- * operators on one port. API: stable.
+ * operators on one port.
  */
+@Stable
 public final class QuorateNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuorateNode.class);
     private static final long FIRST_START_PAUSE_MILLIS = 300;
@@ -262,6 +265,7 @@ public final class QuorateNode implements AutoCloseable {
      * @throws io.quorate.statemachine.identity.DataDirectoryException if the data directory is another's, in use, damaged or newer
      * @throws IOException if a shard's directory is foreign or newer, or the port is taken; says which
      */
+    @Internal
     public QuorateNode(NodeConfig config) throws IOException {
         this(config, opening(config, NodeExtras.NONE));
     }
@@ -528,6 +532,7 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     /** Who this node is. */
+    @Internal
     public NodeIdentity identity() {
         return directory.identity();
     }
@@ -695,6 +700,7 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     /** Takes what primaries send to standbys here; empty while there are no shards. */
+    @Internal
     public Optional<ShipService> standbys() {
         return host().map(this::standbysOf);
     }

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 
-/** Tells the metadata that a shard is being restored from an archive, a snapshot or files, so that the status reports it. Blocking. API: internal. */
+/** Tells the metadata that a shard is being restored from an archive, a snapshot or files, so that the status reports it. Blocking. */
 public final class RestoreProgress {
     /** The leader runs release 0.3, the caller may manage only some shards, or the restore of a backup has its own mark on the shard. */
     private static final Set<AdminError> UNMARKED =

@@ -7,6 +7,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Locale;
@@ -19,12 +20,13 @@ import java.util.stream.Collectors;
 
 /**
  * The configuration of a shard, on which a change of members can be made conditional. Two configurations are equal if they have the
- * same peers, at the same addresses and in the same roles; an election does not change one. API: stable.
+ * same peers, at the same addresses and in the same roles; an election does not change one.
  *
  * @param shard the shard's name
  * @param generation distinguishes the shard from an earlier one of the same name
  * @param peers all members, including observers and a witness
  */
+@Stable
 public record ShardMembers(ShardId shard, Generation generation, Set<Peer> peers) {
     /** Name of the error with which a change is refused if the shard's members are not the expected ones. */
     public static final String CHANGED = AdminProtocol.MEMBERS_CHANGED;

@@ -9,7 +9,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
 import java.util.Optional;
 
-/** Finds out what the receiver of a slot lacks. Blocking. API: internal. */
+/** Finds out what the receiver of a slot lacks. Blocking. */
 public final class SlotBacklog {
     private SlotBacklog() {}
 

@@ -41,6 +41,8 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.chunk.ChunkUse;
@@ -55,7 +57,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The operations of a {@link ClusterAdmin} that return records. It uses that admin's connections, timeout and errors. API: stable. */
+/** The operations of a {@link ClusterAdmin} that return records. It uses that admin's connections, timeout and errors. */
+@Stable
 public final class TypedAdmin {
     private final ClusterCalls calls;
     private final MemberChanges members;
@@ -109,6 +112,7 @@ public final class TypedAdmin {
     }
 
     /** Says which chunks of striped objects a node is given, in all shards. Answers with its record. */
+    @Internal
     public NodeInfo useNode(NodeId node, ChunkUse chunks) {
         return calls.onMetadata(NodeOps.USE, new NodeOps.Use(node, chunks));
     }
@@ -291,6 +295,7 @@ public final class TypedAdmin {
      * applied it or cannot be asked; no
      * answer or a passed deadline leaves the entry held, and the call is to be repeated.
      */
+    @Internal
     public SkipInfo skipEntry(ShardId shard, Lsn lsn) {
         return skipEntry(shard, lsn, Set.of());
     }
@@ -301,11 +306,13 @@ public final class TypedAdmin {
      * @param givenUp those of these nodes that do not answer need not agree, if the others are a majority of the voters; they are
      *     taken out of the shard
      */
+    @Internal
     public SkipInfo skipEntry(ShardId shard, Lsn lsn, Set<NodeId> givenUp) {
         return new EntrySkipping(calls, progress).skip(shard, lsn, givenUp, members::remove, calls.deadline());
     }
 
     /** Does the same on a standby whose primary is permanently lost. The primary had applied the entry, so this records a possible loss. */
+    @Internal
     public SkipInfo skipEntryOfLostPrimary(ShardId shard, Lsn lsn, Set<NodeId> givenUp) {
         return new EntrySkipping(calls, progress, true).skip(shard, lsn, givenUp, members::remove, calls.deadline());
     }
@@ -315,11 +322,13 @@ public final class TypedAdmin {
      *
      * @throws AdminException {@code REFUSED} if only {@link #acceptOutcomes} or the build that answered leads on
      */
+    @Internal
     public Reconciled reconcile(ShardId shard) {
         return new Reconciliation(calls, progress, shard, false).run();
     }
 
     /** Does the same, and gives up acknowledged outcomes where that is the only way on. It records a possible loss before it does. */
+    @Internal
     public Reconciled acceptOutcomes(ShardId shard) {
         return new Reconciliation(calls, progress, shard, true).run();
     }
@@ -356,6 +365,7 @@ public final class TypedAdmin {
     }
 
     /** Returns the events that may have lost acknowledged data, and that no operator has acknowledged, oldest first. */
+    @Internal
     public List<PossibleLoss> possibleLosses() {
         return calls.onMetadata(LossOps.LIST, AdminOperation.EMPTY).losses().stream()
                 .sorted(Comparator.comparingLong(PossibleLoss::timeMillis))
@@ -367,6 +377,7 @@ public final class TypedAdmin {
      *
      * @throws io.quorate.statemachine.service.AdminException {@code UNKNOWN_LOSS} if {@link #possibleLosses} has none with this id
      */
+    @Internal
     public PossibleLoss acknowledgeLoss(String id) {
         PossibleLoss loss = possibleLosses().stream()
                 .filter(stored -> stored.id().equals(id))

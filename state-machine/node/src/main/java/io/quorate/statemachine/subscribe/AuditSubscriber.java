@@ -1,9 +1,11 @@
 package io.quorate.statemachine.subscribe;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Lsn;
 import java.util.List;
 
 /** Receives all entries of the application with their outcomes, from {@link Subscription#withOutcomes}. One thread calls it. */
+@Stable
 public interface AuditSubscriber {
     /** Returns the stored position, as {@link Subscriber#position} does. */
     default Lsn position() {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.subscribe;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.EntryOutcomes;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
  *
  * @param entry empty exactly if the outcome is {@link Outcome#SKIPPED}, because the log gives a skipped entry to no reader
  */
+@Stable
 public record AuditedEntry(Lsn lsn, Outcome outcome, Optional<LogEntry> entry) {
     /** What became of an entry. Replicas do not store the application's answer or its reason for a refusal. */
     public enum Outcome {

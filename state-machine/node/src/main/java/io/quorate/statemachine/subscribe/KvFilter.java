@@ -1,6 +1,7 @@
 package io.quorate.statemachine.subscribe;
 
 import io.quorate.statemachine.kv.KvCommand;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogEntry;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
  * @param operation {@link KvCommand.Put}, {@link KvCommand.Delete}, or {@link KvCommand.Write} for both
  * @param prefix of the key; empty for all
  */
+@Stable
 public record KvFilter(Class<? extends KvCommand.Write> operation, Bytes prefix) implements Predicate<LogEntry> {
     public KvFilter {
         Objects.requireNonNull(operation, "operation");

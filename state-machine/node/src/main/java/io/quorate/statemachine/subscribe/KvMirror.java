@@ -7,6 +7,8 @@ import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvDecision;
 import io.quorate.statemachine.kv.client.KvWriteException;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
@@ -63,6 +65,7 @@ import org.slf4j.LoggerFactory;
  * <p>Give the mirror itself to its {@link Subscription}, and no wrapper. That refuses a slot which belongs to another target or filter, reports a
  * gap as a possible loss, and releases only what the target's synchronous standbys have.
  */
+@Stable
 public final class KvMirror implements Subscriber {
     /** Keys of positions begin with it; nobody else's should. */
     public static final String POSITIONS = ".quorate/subscriptions/";
@@ -108,11 +111,13 @@ public final class KvMirror implements Subscriber {
      * @param filter the writes that are wanted, also within a transaction
      * @throws IllegalStateException if a mirror of that name followed another shard, or the source has lost entries that were copied
      */
+    @Internal
     public KvMirror(KvSource from, KvClient to, String name, KvFilter filter) {
         this(from, to, name, filter, warning -> log.warn("[{}] {}", name, warning));
     }
 
     /** The same with a receiver for warnings, which otherwise go to the log. */
+    @Internal
     public KvMirror(KvSource from, KvClient to, String name, KvFilter filter, Consumer<String> warnings) {
         this(checks(from, Optional.empty(), name, warnings), to, filter);
     }
@@ -121,6 +126,7 @@ public final class KvMirror implements Subscriber {
      * The same with an admin of the target's cluster. That cluster then reports the gaps instead of the source's, and a restored copy or a
      * half of the target is refused the slot before it can cause one.
      */
+    @Internal
     public KvMirror(KvSource from, KvSource to, String name, KvFilter filter, Consumer<String> warnings) {
         this(checks(from, Optional.of(to), name, warnings), to.keys(), filter);
     }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Runs a {@link KvMirror} on a slot that may have been created for it. Blocking; not thread-safe. API: internal. */
+/** Runs a {@link KvMirror} on a slot that may have been created for it. Blocking; not thread-safe. */
 public final class Mirror {
     private final KvMirror mirror;
     private final Subscription subscription;

@@ -13,7 +13,7 @@ import io.quorate.wal.slot.SlotCommand.Operation;
 import java.util.Optional;
 
 /**
- * The slot of a {@link Mirror} in its source. Blocking. API: internal.
+ * The slot of a {@link Mirror} in its source. Blocking.
  *
  * @param isNew whether this run of the mirror has created it
  */

@@ -1,10 +1,12 @@
 package io.quorate.statemachine.subscribe;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import java.util.List;
 
 /** Who takes entries. Called by one thread. */
+@Stable
 public interface Subscriber {
     /**
      * The last entry that it has stored as its position; 0 if it stores none, and then some may come twice. The log is let go up to there, so it

@@ -8,6 +8,7 @@ import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
@@ -23,6 +24,7 @@ import java.util.function.Predicate;
  * earlier build applied an entry, its outcome is not known, and it is delivered unless it was skipped. {@link #withOutcomes} delivers
  * all entries instead, and only it keeps the time to live of a {@code kv} put. Blocking; not thread-safe.
  */
+@Stable
 public final class Subscription {
     private static final Duration WAIT = Duration.ofSeconds(1);
     private static final Duration CONFIRM_EACH = Duration.ofSeconds(1);

@@ -3,7 +3,5 @@
  *
  * <p>Guarantees: a {@link io.quorate.statemachine.subscribe.Subscriber} that stores the position with its data takes each entry once, whatever
  * crashes; any other one at least once, and in order.
- *
- * <p>API: stable.
  */
 package io.quorate.statemachine.subscribe;

@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.api.Stable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** The applications that a node offers, by name: each replica of a shard gets an instance of its own. */
+@Stable
 public final class ApplicationCatalog {
     private final Map<String, Supplier<Application>> suppliers = new TreeMap<>();
 

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.shard.batch.WriteLimits;
+import io.quorate.topology.api.Stable;
 
 /**
  * Bounds of a shard's write path on its leader.
@@ -12,6 +13,7 @@ import io.quorate.statemachine.shard.batch.WriteLimits;
  * @param maxQueuedRecords records that wait to be submitted; beyond it appends are rejected with QUEUE_FULL
  * @param maxQueuedBytes the same in bytes
  */
+@Stable
 public record BatchLimits(
         int maxRecordBytes,
         int maxBatchBytes,

@@ -23,6 +23,8 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -49,7 +51,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.MemoizedSupplier;
 
 /**
- * The state machine alone, to be registered in a {@code RaftServer} that the user runs already. API: stable.
+ * The state machine alone, to be registered in a {@code RaftServer} that the user runs already.
  *
  * <p>Holds here, too: entries applied in order, each once, with data and position in one atomic write; RocksDB without a log of its
  * own and restart from a durable checkpoint; snapshots as checkpoints installed into new and far-behind peers; by {@link #prepare},
@@ -67,6 +69,7 @@ import org.apache.ratis.util.MemoizedSupplier;
  *
  * <p>A client's message is one command for the application; the answer is {@link Answer}.
  */
+@Stable
 public final class QuorateStateMachine extends RatisStateMachineAdapter {
     /** What an entry of the log has besides its command, generously. */
     private static final int ENTRY_ROOM_BYTES = 1024;
@@ -197,6 +200,7 @@ public final class QuorateStateMachine extends RatisStateMachineAdapter {
         });
     }
 
+    @Internal
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         Bytes command = Bytes.wrap(request.getMessage().getContent().asReadOnlyByteBuffer());
@@ -243,6 +247,7 @@ public final class QuorateStateMachine extends RatisStateMachineAdapter {
         return CompletableFuture.completedFuture(answer.encode());
     }
 
+    @Internal
     @Override
     public CompletableFuture<Message> query(Message request) {
         Bytes query = Bytes.wrap(request.getContent().asReadOnlyByteBuffer());

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.apache.ratis.grpc.server.GrpcServices;
 
-/** Opens the host of a whole node. It is separate from {@link RatisShardHost}, whose constructors are stable. API: internal. */
+/** Opens the host of a whole node. It is separate from {@link RatisShardHost}, whose constructors are stable. */
 public final class RatisHosts {
     private RatisHosts() {}
 

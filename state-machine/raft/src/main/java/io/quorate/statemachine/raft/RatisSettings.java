@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.raft.replication.PromptAppenders;
 import io.quorate.statemachine.shard.batch.WriteLimits;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.resource.HeapShares;
 import java.io.File;
 import java.nio.file.Path;
@@ -36,6 +37,7 @@ import org.apache.ratis.conf.RaftProperties;
  * @param transfers limits of the checkpoint transfers of all engines
  * @param absenceLogBytes see {@link #withAbsenceLog}; empty for the default
  */
+@Stable
 public record RatisSettings(
         Duration electionTimeoutMin,
         Duration electionTimeoutMax,

@@ -15,6 +15,8 @@ import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.io.Cleanup;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.resource.HeapShares;
@@ -29,9 +31,9 @@ import java.util.function.Function;
 import org.apache.ratis.grpc.server.GrpcServices;
 
 /**
- * Any number of shards in this process, on one port: one Ratis group each, unless its descriptor names another engine. API: stable, but not the parameters that mount further
- * services, preloading, and what is about single entries (held, parked, settled), which a node's own operations use.
+ * Any number of shards in this process, on one port: one Ratis group each, unless its descriptor names another engine.
  */
+@Stable
 public final class RatisShardHost implements ShardDirectory, AutoCloseable {
     private final FramePort frames;
     private final ShardHost host;
@@ -44,6 +46,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      * @throws IOException if the directory is damaged or foreign, the port is taken, or the Ratis on the class path is not supported;
      *     says which. Nothing stays open then, and it may be tried again
      */
+    @Internal
     public RatisShardHost(HostConfig config, Function<RatisShardHost, GrpcServices.Customizer> services)
             throws IOException {
         this(config, services, Optional.empty(), Periods.REAL, HeapShares.ofJvm());
@@ -56,6 +59,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      * @param seeds where to look for the others, besides their last known addresses
      * @throws IOException as the other constructor does
      */
+    @Internal
     public RatisShardHost(
             HostConfig config,
             Function<RatisShardHost, GrpcServices.Customizer> services,
@@ -121,7 +125,8 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
                 exchange);
     }
 
-    /** The host that this facade wraps, for the node's own operations. API: internal. */
+    /** The host that this facade wraps, for the node's own operations. */
+    @Internal
     public ShardHost shards() {
         return host;
     }
@@ -138,10 +143,11 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
 
     /**
      * Promises, durably, that this replica does nothing with an entry until {@link #settleEntry}. Answers with the entry at which it
-     * is parked by its application, if it is. API: internal.
+     * is parked by its application, if it is.
      *
      * @throws io.quorate.statemachine.shard.apply.SkipRefusedException if the entry was applied here, or that cannot be excluded, or the shard is not served here
      */
+    @Internal
     public Optional<ParkedEntry> holdEntry(UUID group, Lsn lsn, int attempt) throws IOException {
         return host.holdEntry(group, lsn, attempt).map(RatisShardHost::parked);
     }
@@ -150,12 +156,14 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
         return new ParkedEntry(entry.lsn(), entry.index(), entry.checksum(), entry.held(), entry.cause());
     }
 
-    /** The entry at which a replica is parked by its application, or since it is held; looks, and promises nothing. API: internal. */
+    /** The entry at which a replica is parked by its application, or since it is held; looks, and promises nothing. */
+    @Internal
     public Optional<ParkedEntry> parkedEntry(UUID group) {
         return host.parkedEntry(group).map(RatisShardHost::parked);
     }
 
-    /** What a replica was told about single entries; nothing if it is not served. API: internal. */
+    /** What a replica was told about single entries; nothing if it is not served. */
+    @Internal
     public Collection<EntryMark> entryMarks(UUID group) {
         return host.entryMarks(group).stream()
                 .map(mark -> new EntryMark(
@@ -168,10 +176,11 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
 
     /**
      * Learns what was decided on an entry, durably, and goes on where the replica was parked at it. May be repeated; a node that
-     * does not serve the shard yet keeps it for when it does. API: internal.
+     * does not serve the shard yet keeps it for when it does.
      *
      * @throws io.quorate.statemachine.shard.apply.SkipRefusedException if the entry was applied here although it is to be skipped; the replica halts permanently
      */
+    @Internal
     public void settleEntry(UUID group, EntryMark mark) throws IOException {
         host.settleEntry(
                 group,
@@ -204,7 +213,8 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
         host.preload(descriptor);
     }
 
-    /** The states that shards are to begin with. API: internal. */
+    /** The states that shards are to begin with. */
+    @Internal
     public Preloads preloads() {
         return preloads;
     }

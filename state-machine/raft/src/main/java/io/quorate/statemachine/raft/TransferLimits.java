@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.engine.TransferBudget;
 
 /**
@@ -9,6 +10,7 @@ import io.quorate.wal.engine.TransferBudget;
  * @param count how many transfers run at once, from 1 to {@value #MAX_COUNT}; further ones wait
  * @param bytesPerSecond the rate that they share, at least 1 MiB a second
  */
+@Stable
 public record TransferLimits(int count, long bytesPerSecond) {
     public static final int MAX_COUNT = 16;
     public static final long MIN_BYTES_PER_SECOND = 1 << 20;

@@ -1,7 +1,5 @@
 /**
  * A shard's replica, whatever its engine. This package holds what the parts of a replica share; the parts are in the packages below it.
  * None of them uses Ratis: they reach consensus through {@link io.quorate.wal.engine}.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.shard;

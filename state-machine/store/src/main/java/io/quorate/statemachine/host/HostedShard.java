@@ -3,6 +3,8 @@ package io.quorate.statemachine.host;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.store.StateDigest;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogRecord;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A shard's replica on this node: its log, and the application that the log drives. Thread-safe. */
+@Stable
 public interface HostedShard extends ReplicatedLog {
     /**
      * Appends a group of records in order, as if each were {@linkplain #append appended}, but waits with handing them on until
@@ -59,6 +62,7 @@ public interface HostedShard extends ReplicatedLog {
     CompletableFuture<StateDigest> digest();
 
     /** Asks every member which versions it can apply; members that do not answer are named. */
+    @Internal
     CompletableFuture<VersionSurvey> surveyVersions();
 
     /**
@@ -68,10 +72,12 @@ public interface HostedShard extends ReplicatedLog {
      */
     CompletableFuture<AppendOutcome> raiseVersions(LogVersions wanted, Duration timeout);
 
-    /** The shard as a primary or a standby of others. API: internal. */
+    /** The shard as a primary or a standby of others. */
+    @Internal
     ShardShipping shipping();
 
     /** The shard's replication slots, as this replica knows them. */
+    @Internal
     List<SlotStatus> slots();
 
     /**
@@ -83,6 +89,7 @@ public interface HostedShard extends ReplicatedLog {
     CompletableFuture<AppendOutcome> changeSlot(SlotCommand command, Duration timeout);
 
     /** The shard's striped objects, as this replica knows them. */
+    @Internal
     StripedObjects.Listing objects();
 
     /**
@@ -91,6 +98,7 @@ public interface HostedShard extends ReplicatedLog {
      * @return {@code Committed} with a refusal where the change makes no sense; {@code Rejected} if the log is of a feature level without
      *     striped objects
      */
+    @Internal
     CompletableFuture<AppendOutcome> changeObject(StripeCommand command, Duration timeout);
 
     /** True if no append waits or is in flight here; for a moment, unless nobody appends any more. */
@@ -99,7 +107,8 @@ public interface HostedShard extends ReplicatedLog {
     /** What this replica measures of itself; names are read by {@link io.quorate.statemachine.metrics.MetricName#parse}. */
     MetricRegistry metrics();
 
-    /** Returns the failures that need an operator although this replica serves. API: internal. */
+    /** Returns the failures that need an operator although this replica serves. */
+    @Internal
     default RecentFailures recentFailures() {
         return new RecentFailures();
     }

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** What a replica offers to the module that manages its {@link ShardGuard}. Thread-safe. API: internal. */
+/** What a replica offers to the module that manages its {@link ShardGuard}. Thread-safe. */
 public interface ShardFencing {
     /** Changes the guard, on the leader. The outcome is {@code Rejected} if the guard is not the expected one. */
     CompletableFuture<AppendOutcome> change(ShardGuard.Swap swap, Duration timeout);

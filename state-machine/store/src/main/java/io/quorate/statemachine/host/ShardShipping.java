@@ -31,7 +31,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A shard's replica as part of a primary, which others may follow, or of a standby, which follows one. Thread-safe. API: internal. */
+/** A shard's replica as part of a primary, which others may follow, or of a standby, which follows one. Thread-safe. */
 public interface ShardShipping {
     /** Whether the shard is a standby, and the lives of its log, as this replica knows them. */
     Standing standing();

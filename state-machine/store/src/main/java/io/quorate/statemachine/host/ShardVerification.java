@@ -1,14 +1,16 @@
 package io.quorate.statemachine.host;
 
+import io.quorate.topology.api.Stable;
 import java.util.Comparator;
 import java.util.List;
 
 /**
- * The result of comparing the states of a shard's replicas at one position. API: stable.
+ * The result of comparing the states of a shard's replicas at one position.
  *
  * @param shard the shard's name
  * @param replicas the members that hold data, by node name; witnesses are left out
  */
+@Stable
 public record ShardVerification(String shard, List<Replica> replicas) {
     /** What was found about a replica or a shard, from good to bad. */
     public enum Result {

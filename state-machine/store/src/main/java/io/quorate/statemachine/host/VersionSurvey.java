@@ -35,7 +35,7 @@ public record VersionSurvey(LogVersions agreed, Map<PeerId, VersionSupport> supp
         return objections;
     }
 
-    /** Returns true if nothing but the silence of members stands against these versions, so that a later attempt may succeed. API: internal. */
+    /** Returns true if nothing but the silence of members stands against these versions, so that a later attempt may succeed. */
     public boolean awaitsAnswers(LogVersions wanted) {
         return !silent.isEmpty() && objections(wanted).size() == silent.size();
     }

@@ -3,6 +3,6 @@
  *
  * <p>Dropwizard knows names only; {@link io.quorate.statemachine.metrics.MetricName} carries labels inside a name and gets them out
  * again. {@code RatisMetricsBridge} is found by Ratis through its own service loader file, so
- * that nothing has to be set up before the first server is built. API: stable, except for the names of Ratis' metrics.
+ * that nothing has to be set up before the first server is built. The names of Ratis' metrics may change.
  */
 package io.quorate.statemachine.metrics;

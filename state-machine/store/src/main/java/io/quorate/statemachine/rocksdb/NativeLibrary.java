@@ -9,7 +9,7 @@ import org.rocksdb.RocksDB;
 /**
  * Loads RocksDB's native code. Left alone, RocksDB unpacks 15 MB into the temporary directory at every start and removes them
  * at an orderly exit only: a process that is killed often would fill the disk. Here the file is removed as soon as it is loaded,
- * since the kernel keeps it for as long as it is mapped. API: internal.
+ * since the kernel keeps it for as long as it is mapped.
  */
 public final class NativeLibrary {
     /** RocksDB's own variable: a directory to unpack into and to leave alone. */

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.rocksdb;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.resource.HeapShares;
 import java.lang.management.ManagementFactory;
 
@@ -14,6 +15,7 @@ import java.lang.management.ManagementFactory;
  * @param shardWriteBufferBytes memtable of one shard, flushed when full; at least 64 KiB, at most {@code writeBuffersBytes}
  * @param backgroundThreads for flushes and compactions of all shards, from 2
  */
+@Stable
 public record RocksDbMemory(
         long totalBytes, long writeBuffersBytes, long shardWriteBufferBytes, int backgroundThreads) {
     public RocksDbMemory {

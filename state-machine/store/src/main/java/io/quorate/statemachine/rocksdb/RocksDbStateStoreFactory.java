@@ -5,6 +5,8 @@ import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.resource.HeapShares;
@@ -29,6 +31,7 @@ import org.rocksdb.RocksDBException;
  * Opens RocksDB stores that share one memory budget. One factory serves all shards of a process; close it after its stores.
  * Thread-safe.
  */
+@Stable
 public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCloseable {
     private final SharedMemory shared;
     private final NativeGuard guard = new NativeGuard("the factory of state stores");
@@ -105,7 +108,8 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
         }
     }
 
-    /** Opens a checkpoint where it lies, only to read it, even while another process owns it. API: internal. */
+    /** Opens a checkpoint where it lies, only to read it, even while another process owns it. */
+    @Internal
     public StateStore openToRead(Path checkpoint) {
         try {
             StoreDatabase database = StoreDatabase.openReadOnly(shared, checkpoint);

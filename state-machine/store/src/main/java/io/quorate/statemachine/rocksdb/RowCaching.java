@@ -1,6 +1,9 @@
 package io.quorate.statemachine.rocksdb;
 
+import io.quorate.topology.api.Stable;
+
 /** Whether the stores of a node keep the rows that are read by key in a cache outside the heap. No choice changes a result. */
+@Stable
 public enum RowCaching {
     /** Most of the memory for reads holds rows, and the rest holds blocks of tables. This is the default. */
     ON,

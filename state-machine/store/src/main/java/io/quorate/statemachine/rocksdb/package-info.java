@@ -5,7 +5,6 @@
  * flushes is the state after exactly the batches up to its position; a checkpoint names every one of its files with size and
  * CRC32C, is fsynced whole before it takes its name, and is verified whole before a store opens from it; no native memory is
  * touched after it was freed. All shards of a process share one block cache, one row cache, one budget for memtables, and RocksDB's background
- * threads. API: internal, but for {@link io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory}, {@link
- * io.quorate.statemachine.rocksdb.RocksDbMemory} and {@link io.quorate.statemachine.rocksdb.RowCaching}.
+ * threads.
  */
 package io.quorate.statemachine.rocksdb;

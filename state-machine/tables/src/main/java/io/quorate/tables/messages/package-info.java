@@ -1,4 +1,4 @@
 /**
- * The counts by which shards find out that one of them has gone back in time, and the pure checks of those counts. API: internal.
+ * The counts by which shards find out that one of them has gone back in time, and the pure checks of those counts.
  */
 package io.quorate.tables.messages;

@@ -1,7 +1,5 @@
 /**
  * Reads and writes the rows of tables as JSON, by the shapes in a shard's catalog and without the application's classes. Exports and imports
  * hold a bounded number of rows in memory.
- *
- * <p>API: internal.
  */
 package io.quorate.tables.rows;

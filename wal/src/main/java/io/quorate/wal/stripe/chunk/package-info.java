@@ -3,7 +3,5 @@
  *
  * <p>Guarantees: a chunk that is served is whole, or its reader finds out; a file can be read only once all of it is durable; what was
  * written for another object, place or time is never taken for what was asked for. A crash at any moment leaves nothing to repair.
- *
- * <p>API: stable.
  */
 package io.quorate.wal.stripe.chunk;

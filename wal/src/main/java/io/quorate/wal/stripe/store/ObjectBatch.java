@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Writes objects, in turn or at once, after one look at the nodes: that lists every file of the shard, and takes the longer the more there
  * are. They share their memory, too. For seconds or minutes, since it does not hear of nodes that come, or are set aside. Blocking;
- * thread-safe. API: stable.
+ * thread-safe.
  */
 public final class ObjectBatch {
     private final ObjectLog log;

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The log of the shard that owns striped objects. Blocking and thread-safe. API: stable. */
+/** The log of the shard that owns striped objects. Blocking and thread-safe. */
 public interface ObjectLog {
     /** Id of the shard's consensus group, which every chunk carries. */
     UUID group();

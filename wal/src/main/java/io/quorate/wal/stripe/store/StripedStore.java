@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
- * Immutable objects in stripes over nodes, with parity or copies. Blocking; thread-safe. API: stable.
+ * Immutable objects in stripes over nodes, with parity or copies. Blocking; thread-safe.
  *
  * <p>An object is written in whole stripes to places that the shard's log has named, made durable there, and then published by an entry of
  * that log: before it nobody sees it, after it anybody reads it whole. What a writer that died has left behind is removed by {@link #collect}.

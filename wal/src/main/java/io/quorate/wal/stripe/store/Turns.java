@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /**
  * Rebuild and scrub of one shard's objects in turns, each of which goes on at the stripe where the last one ended. One thread may rebuild while
- * another scrubs. API: internal.
+ * another scrubs.
  */
 public final class Turns {
     private final ObjectLog log;

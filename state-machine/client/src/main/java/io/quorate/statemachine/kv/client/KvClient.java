@@ -9,6 +9,7 @@ import io.quorate.statemachine.kv.KvCondition;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.LeaderDurable;
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
  * <p>On a multi-master shard, reads return the newest plain value of a key, and transactions are refused. {@link MultiMasterClient}
  * reads siblings, counters, sets and maps.
  */
+@Stable
 public final class KvClient {
     /** The shortest timeout that a read may have. */
     private static final long SHORTEST_NANOS = 1_000_000;

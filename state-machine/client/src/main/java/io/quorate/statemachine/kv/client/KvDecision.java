@@ -1,6 +1,7 @@
 package io.quorate.statemachine.kv.client;
 
 import io.quorate.statemachine.kv.KvResult;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Lsn;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.Set;
  * @param missing voters that a concern above MAJORITY waited for in vain; it is decided all the same
  * @param version that of what it wrote, as {@link KvWritten#version}
  */
+@Stable
 public record KvDecision(Lsn lsn, Optional<KvResult.Failed> failure, Set<String> missing, long version) {
     /** A decision whose version is its LSN. */
     public KvDecision(Lsn lsn, Optional<KvResult.Failed> failure, Set<String> missing) {

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.kv.client;
 
 import io.quorate.topology.NodeId;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.time.Instant;
 import java.util.Collections;
@@ -21,6 +22,7 @@ import java.util.TreeSet;
  * @param context the writes that this reflects; a write with this context replaces exactly these
  * @param inConflict whether it has several values or several types
  */
+@Stable
 public record KvItem(
         Bytes key,
         List<Version> values,

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.kv.client;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.Optional;
  * @param next the key to continue a range at; empty if nothing is left
  * @param token all writes that the replica had applied; a later read with it never sees an older state
  */
+@Stable
 public record KvReading(List<KvItem> items, Optional<Bytes> next, SessionToken token) {
     public KvReading {
         items = List.copyOf(items);

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.kv.client;
 
 import io.quorate.topology.NodeId;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.WriteConcern;
 import java.util.Objects;
 
@@ -11,6 +12,7 @@ import java.util.Objects;
  * @param concern the concern that the answer waited for
  * @param token lets a read at any replica see the write
  */
+@Stable
 public record KvReceipt(NodeId replica, WriteConcern concern, SessionToken token) {
     public KvReceipt {
         Objects.requireNonNull(replica, "replica");

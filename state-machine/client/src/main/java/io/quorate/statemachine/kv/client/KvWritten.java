@@ -1,5 +1,6 @@
 package io.quorate.statemachine.kv.client;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Lsn;
 import java.util.Optional;
 import java.util.Set;
@@ -13,6 +14,7 @@ import java.util.Set;
  * @param receipt present if the shard is multi-master
  * @param version that of what it wrote, if it has an LSN. The two are equal until the shard is restored, recovered or promoted
  */
+@Stable
 public record KvWritten(Optional<Lsn> lsn, Set<String> missing, Optional<KvReceipt> receipt, Optional<Long> version) {
     /** A write whose version is its LSN. */
     public KvWritten(Optional<Lsn> lsn, Set<String> missing, Optional<KvReceipt> receipt) {

@@ -3,6 +3,7 @@ package io.quorate.statemachine.kv.client;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.kv.KvQuery;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
@@ -36,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>A write whose answer was lost is not repeated, and {@link KvWriteException#mayHaveHappened} says so. If the caller repeats an
  * increment then, it may count twice.
  */
+@Stable
 public final class MultiMasterClient {
     /** How many keys of an export are written at a time. */
     private static final int LOAD_WINDOW = 256;

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.kv.client;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
@@ -11,6 +12,7 @@ import java.util.Base64;
  * A set of writes to one multi-master shard. A read that carries a token is answered only by a replica that has applied those writes
  * and all that preceded them. Its text form can be passed between processes, for example in a cookie. Immutable.
  */
+@Stable
 public final class SessionToken {
     /** No writes: every replica can answer. */
     public static final SessionToken NONE = new SessionToken(VersionVector.EMPTY);

@@ -1,6 +1,6 @@
 /**
  * Moves the messages of a busy gRPC stream to a socket of plain frames on the same port. The call stays open, so its interceptors see
- * every message, and it still carries the headers and the final status. API: internal.
+ * every message, and it still carries the headers and the final status.
  *
  * <pre>
  * caller                                        node

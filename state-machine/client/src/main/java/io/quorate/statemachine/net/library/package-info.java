@@ -1,2 +1,2 @@
-/** Checks the versions of the libraries on the class path. API: internal. */
+/** Checks the versions of the libraries on the class path. */
 package io.quorate.statemachine.net.library;

@@ -3,7 +3,5 @@
  * caller's process.
  *
  * <p>Guarantees: a workflow may be repeated after any failure, and then continues where it stopped.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.cluster.admin;

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * An event that may have lost acknowledged data without an operator's consent. The metadata keeps it, and the cluster is degraded, until an
- * operator acknowledges it. API: stable.
+ * operator acknowledges it.
  *
  * @param id the same for every report of one event
  * @param node the node whose gossip replica was given up, if that is the cause

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What was done for the replicas of a shard whose outcomes differed. API: stable.
+ * What was done for the replicas of a shard whose outcomes differed.
  *
  * @param replaced the nodes that took another member's checkpoint
  * @param accepted the nodes that went on with the outcomes of their own build

@@ -1,8 +1,10 @@
 package io.quorate.statemachine.cluster.metadata;
 
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.api.Stable;
 
-/** A shard as the cluster's metadata has it. Not for users to implement. API: stable. */
+/** A shard as the cluster's metadata has it. Not for users to implement. */
+@Stable
 public interface ShardInfo {
     /** How far the shard's creation or removal has come. */
     enum State {

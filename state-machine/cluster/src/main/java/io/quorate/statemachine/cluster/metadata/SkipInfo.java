@@ -4,7 +4,7 @@ import io.quorate.topology.Peer;
 import io.quorate.wal.log.Lsn;
 import java.util.List;
 
-/** An entry that all replicas skip. Not for users to implement. API: stable. */
+/** An entry that all replicas skip. Not for users to implement. */
 public interface SkipInfo {
     Lsn lsn();
 

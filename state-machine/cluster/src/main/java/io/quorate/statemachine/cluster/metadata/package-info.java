@@ -2,7 +2,5 @@
  * The records of the metadata shard, their JSON form, and access to them on its leader.
  *
  * <p>Guarantees: records change by compare-and-set only, and a record that an earlier build wrote can be read.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.cluster.metadata;

@@ -5,6 +5,8 @@ import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
@@ -13,7 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The results of admin calls. Later releases may add components, so programs should only read these records. API: stable. */
+/** The results of admin calls. Later releases may add components, so programs should only read these records. */
+@Stable
 public final class AdminReplies {
     /**
      * The position in a shard's log at which an operation took effect.
@@ -64,7 +67,7 @@ public final class AdminReplies {
     public record Versions(
             LogVersions versions,
             LogVersions newest,
-            Map<PeerId, VersionSupport> members,
+            @Internal Map<PeerId, VersionSupport> members,
             Map<PeerId, String> silent) {}
 
     /**

@@ -1,16 +1,18 @@
 package io.quorate.statemachine.cluster.protocol;
 
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Stable;
 
 /**
  * Something that still needs an older apply version than the one at which its shard is. It is no fault, but a build must keep that version
- * until nothing needs it. API: stable.
+ * until nothing needs it.
  *
  * @param name the node of a member, or the slot of a standby or an archive
  * @param oldestVersion it needs this version and all later ones
  * @param currentVersion the version at which the shard is
  * @param known false for a member that does not answer or runs release 0.3, which counts as needing the first version of its log
  */
+@Stable
 public record VersionNeed(
         ShardId shard, Holder holder, String name, int oldestVersion, int currentVersion, boolean known) {
     /** What has the need. */

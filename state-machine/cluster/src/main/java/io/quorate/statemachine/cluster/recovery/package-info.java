@@ -1,6 +1,4 @@
 /**
  * The admin operations of the recovery from a lost majority: their messages, and the repair of the metadata.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.cluster.recovery;

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The oldest apply versions that a replica and the copies of its log may have to replay. Each needs all later versions too. API: stable.
+ * The oldest apply versions that a replica and the copies of its log may have to replay. Each needs all later versions too.
  *
  * @param replica the oldest version among its checkpoints, or that of the log's beginning if it has none
  * @param standbys the version at which each standby continues, by slot; only a leader reports them

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * A next step on a finding, in a form that a program can follow. API: stable.
+ * A next step on a finding, in a form that a program can follow.
  *
  * @param node the node to start; empty for other kinds
  * @param command the arguments after {@code quorate}, for the same cluster unless they include {@code --server}. {@code {file}}

@@ -9,6 +9,8 @@ import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.VersionRange;
 import java.util.List;
 import java.util.Map;
@@ -26,16 +28,15 @@ import java.util.Optional;
  * @param metadataGeneration of the metadata from which {@code lowestGenerations} come
  * @param lowestGenerations that may serve, by shard
  * @param stale describes its stale replicas and rival nodes
- * @param setAside internal
  * @param accessProblem why its access file is not in force
- * @param metadata internal
  * @param usage only in the brief form, and only from a node that a server runs
  * @param release of its build, such as {@code 0.4}; absent, like {@code commit}, from a node of release 0.3 or earlier
  * @param commit the hash of its sources, with {@code -dirty} if they were changed, or {@code unknown}
  * @param findings those that only this node can know
  */
+@Stable
 public record NodeStatus(
-        Optional<VersionRange> featureLevels,
+        @Internal Optional<VersionRange> featureLevels,
         Optional<String> dismissed,
         Optional<String> problem,
         NodeId node,
@@ -51,14 +52,14 @@ public record NodeStatus(
         @IfSet Map<String, Generation> lowestGenerations,
         @IfSet List<String> stale,
         @IfSet List<Lapse> lapses,
-        @IfSet List<SetAsideReplica> setAside,
+        @Internal @IfSet List<SetAsideReplica> setAside,
         Optional<String> accessProblem,
         Optional<Monitor> health,
-        Optional<MetadataCopy> metadata,
-        Optional<NodeUsage> usage,
+        @Internal Optional<MetadataCopy> metadata,
+        @Internal Optional<NodeUsage> usage,
         Optional<String> release,
         Optional<String> commit,
-        @IfSet List<ReportedFinding> findings) {
+        @Internal @IfSet List<ReportedFinding> findings) {
     /** Creates the report of a node that does not name its build. */
     @SuppressWarnings("checkstyle:ParameterNumber") // Release 0.3 has this constructor.
     public NodeStatus(
@@ -119,7 +120,7 @@ public record NodeStatus(
             ShardId shard,
             @OrEmpty String kind,
             String text,
-            @IfSet List<NextAction> actions) {
+            @Internal @IfSet List<NextAction> actions) {
         public Lapse(ShardId shard, String kind, String text) {
             this(shard, kind, text, List.of());
         }

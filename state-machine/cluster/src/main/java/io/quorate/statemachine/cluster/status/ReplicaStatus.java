@@ -14,6 +14,8 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LegacyMessages;
 import io.quorate.wal.log.LogVersions;
@@ -42,6 +44,7 @@ import java.util.stream.Stream;
  * @param neededIndex the index that it must apply to have caught up after its start or a checkpoint transfer; otherwise 0, as always
  *     from a node of release 0.6 or earlier
  */
+@Stable
 public record ReplicaStatus(
         ShardId shard,
         @OrEmpty String application,
@@ -75,8 +78,8 @@ public record ReplicaStatus(
         @IfSet String address,
         @IfSet String problemKind,
         @IfSet boolean catchingUp,
-        Optional<NeededVersions> neededVersions,
-        Optional<TransferStatus> transfer,
+        @Internal Optional<NeededVersions> neededVersions,
+        @Internal Optional<TransferStatus> transfer,
         Optional<Lsn> haltedAt,
         @IfSet long neededIndex) {
     public ReplicaStatus {
@@ -306,6 +309,7 @@ public record ReplicaStatus(
     }
 
     /** Returns its problem with the kind. A kind that only a later release knows counts as a failure. */
+    @Internal
     public Optional<ReplicaProblem> classifiedProblem() {
         return problem.map(text -> new ReplicaProblem(
                 problemKind.isEmpty()

@@ -4,7 +4,7 @@ import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import java.util.List;
 
 /**
- * A finding that only a node can know, as its status carries it. API: stable.
+ * A finding that only a node can know, as its status carries it.
  *
  * @param code the name of a finding's code, which may be one that only a later release knows
  * @param node empty if the finding is not about one node, and likewise {@code shard}

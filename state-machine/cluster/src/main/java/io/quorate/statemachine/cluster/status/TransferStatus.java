@@ -3,7 +3,7 @@ package io.quorate.statemachine.cluster.status;
 import java.util.Optional;
 
 /**
- * How far a replica is with a checkpoint that it fetches. API: stable.
+ * How far a replica is with a checkpoint that it fetches.
  *
  * @param phase {@code WAITING} for a permit or for the sender, {@code RECEIVING} or {@code INSTALLING}; later releases may add others
  * @param receivedBytes what has arrived, including what an earlier attempt has left and the sender has confirmed

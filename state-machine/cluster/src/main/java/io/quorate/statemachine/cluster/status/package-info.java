@@ -1,8 +1,5 @@
 /**
  * What nodes report about themselves. A component's name is its name on the wire. Later versions add components, so programs read
  * these records and do not construct them.
- *
- * <p>API: internal, but for {@link io.quorate.statemachine.cluster.status.NodeStatus} and {@link
- * io.quorate.statemachine.cluster.status.ReplicaStatus}.
  */
 package io.quorate.statemachine.cluster.status;

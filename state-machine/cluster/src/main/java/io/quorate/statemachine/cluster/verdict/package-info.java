@@ -1,2 +1,2 @@
-/** Judges a cluster from the statuses of its nodes, for the command, the HTTP API, the page and the alerts. Pure. API: internal. */
+/** Judges a cluster from the statuses of its nodes, for the command, the HTTP API, the page and the alerts. Pure. */
 package io.quorate.statemachine.cluster.verdict;

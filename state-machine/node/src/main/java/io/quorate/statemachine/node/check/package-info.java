@@ -1,6 +1,4 @@
 /**
  * Checks a node's settings against its machine, without changing data or disturbing a node that runs there.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.node.check;

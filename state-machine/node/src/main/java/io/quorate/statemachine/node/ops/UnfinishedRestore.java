@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * A restore that has begun and not ended, as the marks and the shards in the metadata show it. It ends when each of its shards is finished or
- * removed. Pure. API: internal.
+ * removed. Pure.
  *
  * @param marks those of its unfinished shards
  */

@@ -3,7 +3,5 @@
  * handler.
  *
  * <p>Guarantees: an operation that is meant for another cluster is refused, and each change is written to the audit log.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.node.ops;

@@ -1,6 +1,4 @@
 /**
  * Raft elections that do not wait for a timeout, transfers of leadership, and replicas that must not lead.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.raft.election;

@@ -1,6 +1,4 @@
 /**
  * What Ratis knows about one group, and the questions to other members that rest on Raft's log matching.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.raft.group;

@@ -4,7 +4,5 @@
  * <p>Guarantee: a follower's election timeout is put off by such a heartbeat only in the term in which its sender leads the group, and
  * for no longer than by one of Ratis' own. Heartbeats decide when an election begins, never what is committed or read; so a lost, late or
  * repeated one costs time at worst, and whoever does not take them is sent Ratis' own.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.raft.heartbeat;

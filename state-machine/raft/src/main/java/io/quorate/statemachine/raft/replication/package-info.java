@@ -1,6 +1,4 @@
 /**
  * The senders from a Raft leader to its followers.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.raft.replication;

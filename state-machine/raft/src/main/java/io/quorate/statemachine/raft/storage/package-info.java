@@ -1,6 +1,4 @@
 /**
  * The files of a Raft group: checkpoints as Ratis sees them, added fsyncs, and the checks before a log is opened.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.raft.storage;

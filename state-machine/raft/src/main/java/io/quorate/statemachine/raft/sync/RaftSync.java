@@ -1,5 +1,7 @@
 package io.quorate.statemachine.raft.sync;
 
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.engine.CopyRoom;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -61,6 +63,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
+@Stable
 public final class RaftSync {
     private static final Logger log = LoggerFactory.getLogger(RaftSync.class);
 
@@ -81,17 +84,20 @@ public final class RaftSync {
 
     private volatile CopyRoom room = CopyRoom.UNLIMITED;
 
+    @Internal
     public RaftSync(SyncFailureListener failures) {
         this(DirectorySync.FSYNC, failures);
     }
 
     /** With a port in place of the fsync, for tests that watch, delay or fail it. */
+    @Internal
     public RaftSync(DirectorySync directorySync, SyncFailureListener failures) {
         this.directorySync = Objects.requireNonNull(directorySync, "directorySync");
         this.failures = Objects.requireNonNull(failures, "failures");
     }
 
-    /** Refuses the snapshots that do not fit. API: internal. */
+    /** Refuses the snapshots that do not fit. */
+    @Internal
     public void limitSnapshots(CopyRoom limit) {
         room = limit;
     }
@@ -117,6 +123,7 @@ public final class RaftSync {
      * Puts the interceptor on the port of a server that is built with these parameters. A customizer already there is kept and runs first;
      * an earlier server's interceptor makes room: its groups are closed, and it would withhold their replies for ever.
      */
+    @Internal
     public void install(Parameters parameters) {
         GrpcServices.Customizer present = Optional.ofNullable(GrpcConfigKeys.Server.servicesCustomizer(parameters))
                 .orElseGet(GrpcServices.Customizer::getDefaultInstance);
@@ -174,6 +181,7 @@ public final class RaftSync {
     }
 
     /** Returns false if the sender of a request for a vote, which is a replica of this server, lacks committed entries or has forked. */
+    @Internal
     public boolean mayLead(RaftRpcRequestProto request) {
         return find(request)
                 .map(group -> group.mayElect(request.getRequestorId().toStringUtf8()))
@@ -181,11 +189,13 @@ public final class RaftSync {
     }
 
     /** Notes that a group has taken a shared heartbeat. */
+    @Internal
     public void leaderHeard(RaftGroupId groupId) {
         ledAt.put(groupId.toByteString(), System.nanoTime());
     }
 
     /** Returns the time since a leader's last message. Ratis' own figure does not serve, because each pre-vote resets it. */
+    @Internal
     public Optional<Duration> leaderSilence(RaftGroupId groupId) {
         return Optional.ofNullable(ledAt.get(groupId.toByteString()))
                 .map(at -> Duration.ofNanos(System.nanoTime() - at));
@@ -196,6 +206,7 @@ public final class RaftSync {
      * knows a commit index no further than this peer's own log goes, and of what a leader says with a request that does not fit that log
      * it keeps nothing.
      */
+    @Internal
     public long committedElsewhere(RaftGroupId groupId) {
         LongAccumulator highest = heard.get(groupId.toByteString());
         return highest == null ? -1 : highest.get();
@@ -207,18 +218,20 @@ public final class RaftSync {
         return group == null ? Optional.empty() : group;
     }
 
-    /** What this peer promised in a group that it left and is about to join again; to be called before {@link #register}. API: internal. */
+    /** What this peer promised in a group that it left and is about to join again; to be called before {@link #register}. */
+    @Internal
     public void remember(RaftGroupId groupId, PeerMemory memory) {
         memories.put(groupId, memory);
     }
 
     /**
      * Takes charge of a group; what is on disk is made durable before it returns. To be called in {@code StateMachine.initialize},
-     * before the group answers anybody. A group that is registered again (removed and added) replaces the former. API: internal.
+     * before the group answers anybody. A group that is registered again (removed and added) replaces the former.
      *
      * @param install how an installed snapshot is made durable; empty if the state machine installs none through Ratis
      * @throws SyncFailedException if it cannot be made durable
      */
+    @Internal
     public GroupSync register(RaftGroupId groupId, RaftStorage storage, Optional<SnapshotInstallSync> install) {
         if (!onPort) {
             log.warn(
@@ -234,6 +247,7 @@ public final class RaftSync {
     }
 
     /** Ends what {@link #register} began; the group must be closed. Replies of it are withheld until it is registered again. */
+    @Internal
     public void unregister(RaftGroupId groupId) {
         groups.put(groupId.toByteString(), Optional.empty());
         heard.remove(groupId.toByteString());

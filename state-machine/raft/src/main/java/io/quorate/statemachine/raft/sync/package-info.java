@@ -29,7 +29,5 @@
  *
  * <p>This needs some settings of Ratis, which are checked when a group is opened ({@link
  * io.quorate.statemachine.raft.sync.RequiredSettings}).
- *
- * <p>API: internal, but for {@link io.quorate.statemachine.raft.sync.RaftSync}.
  */
 package io.quorate.statemachine.raft.sync;

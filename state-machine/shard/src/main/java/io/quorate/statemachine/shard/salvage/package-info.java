@@ -1,6 +1,4 @@
 /**
  * Replicas that were taken out of service with writes that the cluster may lack. Only an operator deletes them.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.shard.salvage;

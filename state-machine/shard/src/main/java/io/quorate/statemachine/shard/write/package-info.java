@@ -1,6 +1,4 @@
 /**
  * The write path on a leader: admission, cluster time, write concerns and the log's own entries.
- *
- * <p>API: internal.
  */
 package io.quorate.statemachine.shard.write;

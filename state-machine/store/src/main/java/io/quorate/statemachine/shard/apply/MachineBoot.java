@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 
-/** Identifies a boot of this machine. A write that was never synced can be trusted only within the boot that made it. API: internal. */
+/** Identifies a boot of this machine. A write that was never synced can be trusted only within the boot that made it. */
 public final class MachineBoot {
     private static final Path KERNEL = Path.of("/proc/sys/kernel/random/boot_id");
 
