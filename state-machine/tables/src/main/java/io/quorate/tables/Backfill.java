@@ -4,9 +4,9 @@ import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -15,21 +15,13 @@ import java.util.function.UnaryOperator;
  * so a read computes what no step has stored yet, and no row is computed twice.
  *
  * @param rows the codec of that version, so that the result is the same in a shard that jumps over it
- * @param olderIndexes those that are read during the steps, and whose fields the function must therefore keep
+ * @param orders the table, and then the indexes that are read during the steps. The function must keep their fields
  */
-record Backfill<R extends Record>(Declaration<R> declared, TupleCodec<R> rows, List<Index<R>> olderIndexes) {
+record Backfill<R extends Record>(int version, UnaryOperator<R> function, TupleCodec<R> rows, List<Order<R>> orders) {
     private static final Bytes STAMP = Bytes.wrap(new byte[] {(byte) 0xfe});
 
-    record Declaration<R extends Record>(Table<?, R> table, int version, UnaryOperator<R> function) {
-        /** Its name among the options of the catalog. */
-        String option() {
-            return table + ": version(" + version + ").backfill";
-        }
-    }
-
-    int version() {
-        return declared.version();
-    }
+    /** A table or an index, as a message names it, and a row's key in it. */
+    record Order<R>(String name, Function<R, Bytes> key) {}
 
     /** Returns the stored form of a row that needs neither this function nor an earlier one. */
     Bytes stamp(Bytes fields) {
@@ -56,7 +48,7 @@ record Backfill<R extends Record>(Declaration<R> declared, TupleCodec<R> rows, L
         List<Bytes> after;
         Bytes fields;
         try {
-            R computed = Objects.requireNonNull(declared.function().apply(row), "it has returned null");
+            R computed = Objects.requireNonNull(function.apply(row), "it has returned null");
             fields = rows.encode(computed);
             after = places(computed);
         } catch (RuntimeException e) {
@@ -68,7 +60,8 @@ record Backfill<R extends Record>(Declaration<R> declared, TupleCodec<R> rows, L
                 throw new MustHaltException(subject(before)
                         + (i == 0
                                 ? " changes the key. Start a build in which it does not, and move the row with a command"
-                                : " changes the fields of the older " + olderIndexes.get(i - 1)
+                                : " changes the fields of the older "
+                                        + orders.get(i).name()
                                         + ". Start a build in which it does not. Before the upgrade, that version can"
                                         + " instead replace the index"));
             }
@@ -78,14 +71,11 @@ record Backfill<R extends Record>(Declaration<R> declared, TupleCodec<R> rows, L
 
     /** The row's key, and then its values in each older index. */
     private List<Bytes> places(R row) {
-        List<Bytes> places = new ArrayList<>();
-        places.add(declared.table().fields.keyOf(Bytes.EMPTY, row));
-        olderIndexes.forEach(index -> places.add(index.fields.keyOf(Bytes.EMPTY, row)));
-        return places;
+        return orders.stream().map(order -> order.key().apply(row)).toList();
     }
 
     private String subject(List<Bytes> places) {
-        return "for the row " + IndexEntries.text(places.get(0)) + " of " + declared.table()
-                + ", the backfill of version " + version();
+        return "for the row " + StoreKeys.text(places.get(0)) + " of "
+                + orders.get(0).name() + ", the backfill of version " + version();
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.tables.wire.CallQuery.Kind;
 import io.quorate.tables.wire.CallQuery.Operation;
 import io.quorate.tables.wire.CallQuery.Preparation;
 import io.quorate.tables.wire.Catalog;
+import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
@@ -66,7 +67,7 @@ final class CallQueries {
                     kind,
                     bytes,
                     ShapedQuery.shapesOf(shapes.request(), shapes.result()).encode(),
-                    kind == Kind.QUERY_ALL ? List.of() : schema.routingKeys(Handler.routingKeyOf(bytes), request),
+                    kind == Kind.QUERY_ALL ? List.of() : schema.routingKeys(RoutingKeys.ofRequest(bytes), request),
                     schema.version());
         } catch (RuntimeException e) { // rowKeys() may throw anything.
             return invalid(handler.name(), e);

@@ -1,9 +1,11 @@
 package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.tables.wire.RefusalText;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** One run of a command's handler. A client's command and a timer have their entry to themselves, and the messages of a batch share one. */
@@ -69,11 +71,12 @@ final class CommandContext {
         jammed = true;
     }
 
-    boolean isJammed() {
-        return jammed;
-    }
-
-    boolean isPassing(Refusal refusal) {
-        return refusal.equals(passing);
+    /** Returns what a refusal means for a message. */
+    MessageReceiver.Unapplied unapplied(Refusal refusal) {
+        if (!refusal.equals(passing)) {
+            return new MessageReceiver.Declined(new RefusalText(refusal.getMessage(), refusal.code()));
+        }
+        boolean congested = refusal.code().equals(Optional.of(Refusal.BACKLOG_FULL));
+        return new MessageReceiver.Postponed(refusal.getMessage(), congested, congested && jammed);
     }
 }

@@ -48,4 +48,13 @@ final class Cursors {
     private static Refusal foreign() {
         return Refusal.of(Refusal.BAD_REQUEST, "the cursor does not belong to this query");
     }
+
+    static int checkedLimit(int limit) {
+        if (limit < 1 || limit > Span.MAX_PAGE_ROWS) {
+            throw Refusal.of(
+                    Refusal.BAD_REQUEST,
+                    "the limit of a page is " + limit + ", and must be from 1 to " + Span.MAX_PAGE_ROWS);
+        }
+        return limit;
+    }
 }

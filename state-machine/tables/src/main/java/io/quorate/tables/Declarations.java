@@ -3,6 +3,7 @@ package io.quorate.tables;
 import io.quorate.tables.codec.Codecs;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /**
  * All that a {@link Schema.Builder} has collected. The maps give the version that added each part.
@@ -21,8 +22,15 @@ record Declarations(
         Map<Outbox<?>, Integer> outboxes,
         List<Handler.Declaration<?, ?>> requests,
         int importsSince,
-        List<Backfill.Declaration<?>> backfills,
+        List<BackfillFunction<?>> backfills,
         Map<String, Integer> options) {
+
+    record BackfillFunction<R extends Record>(Table<?, R> table, int version, UnaryOperator<R> function) {
+        /** Its name among the options of the catalog. */
+        String option() {
+            return table + ": version(" + version + ").backfill";
+        }
+    }
 
     Declarations lenient() {
         return new Declarations(

@@ -7,7 +7,6 @@ import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Catalog;
-import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
@@ -133,13 +132,6 @@ final class Handler<Q, R> {
                         Refusal.SCHEMA_MISMATCH,
                         "the client and the shard declare " + part + " differently: " + difference
                                 + "; use a client with the shard's schema, and add fields only at the end"));
-    }
-
-    /** Returns the routing key of an encoded request. */
-    static Bytes routingKeyOf(Bytes request) {
-        TupleReader in = new TupleReader(request);
-        in.skip();
-        return RoutingKeys.of(request, in.position());
     }
 
     /** @param in has passed the name */

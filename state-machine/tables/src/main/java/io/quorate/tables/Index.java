@@ -22,7 +22,7 @@ public final class Index<R extends Record> {
     final Table<?, R> table;
     final boolean unique;
     final Bytes prefix;
-    final Bytes unreadyKey;
+    final IndexEntries entries;
     final KeyFields<R> fields;
 
     private final String name;
@@ -32,7 +32,7 @@ public final class Index<R extends Record> {
         this.table = table;
         this.unique = unique;
         this.prefix = StoreKeys.prefix(StoreKeys.ENTRIES, name);
-        this.unreadyKey = StoreKeys.unready(name);
+        this.entries = new IndexEntries(name, unique);
         if (fieldNames.isEmpty()) {
             throw new IllegalArgumentException(this + " needs a field");
         }

@@ -2,96 +2,87 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.tables.codec.CodecException;
-import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Reserved.UnreadyIndex;
-import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.StringJoiner;
 
 /**
- * Changes the entries of indexes, and the marks that keep an index from being read. A group is the start of an entry's key: the index's
+ * Changes the entries of one index, and the marks that keep it from being read. A group is the start of an entry's key: the index's
  * prefix and the row's values. Invariant: a group of a unique index is marked exactly if it has several entries.
  */
 final class IndexEntries {
     private static final int MAX_NAMED_DUPLICATES = 10;
 
-    private IndexEntries() {}
+    private final String name;
+    private final boolean unique;
+    private final Bytes prefix;
+    private final Bytes unreadyKey;
 
-    static void add(StateTransaction transaction, Bytes group, Bytes rowKey) {
+    IndexEntries(String name, boolean unique) {
+        this.name = name;
+        this.unique = unique;
+        this.prefix = StoreKeys.prefix(StoreKeys.ENTRIES, name);
+        this.unreadyKey = StoreKeys.unready(name);
+    }
+
+    /** Deletes all entries and marks. */
+    void drop(StateTransaction transaction) {
+        transaction.deleteRange(prefix, Optional.of(TupleWriter.endOf(prefix)));
+        transaction.deleteRange(unreadyKey, Optional.of(TupleWriter.endOf(unreadyKey)));
+    }
+
+    boolean isBuilding(StateView view) {
+        return view.get(unreadyKey).isPresent();
+    }
+
+    void add(StateTransaction transaction, Bytes group, Bytes rowKey) {
         transaction.put(StoreKeys.join(group, rowKey), Bytes.EMPTY);
     }
 
     /** Adds a row that is older than the index, and may therefore be a duplicate. */
-    static void backfill(StateTransaction transaction, Index<?> index, Bytes group, Bytes rowKey) {
+    void backfill(StateTransaction transaction, Bytes group, Bytes rowKey) {
         add(transaction, group, rowKey);
-        if (index.unique && hasAtLeast(transaction, group, 2)) {
-            transaction.put(mark(index, group), Bytes.EMPTY);
+        if (unique && StoreKeys.hasAtLeast(transaction, group, 2)) {
+            transaction.put(mark(group), Bytes.EMPTY);
         }
     }
 
-    static void remove(StateTransaction transaction, Index<?> index, Bytes group, Bytes rowKey) {
+    void remove(StateTransaction transaction, Bytes group, Bytes rowKey) {
         transaction.delete(StoreKeys.join(group, rowKey));
-        if (index.unique && transaction.get(mark(index, group)).isPresent() && !hasAtLeast(transaction, group, 2)) {
-            transaction.delete(mark(index, group));
+        if (unique && transaction.get(mark(group)).isPresent() && !StoreKeys.hasAtLeast(transaction, group, 2)) {
+            transaction.delete(mark(group));
         }
     }
 
-    static void checkUnique(StateView view, Index<?> index, Bytes group) {
-        if (index.unique && hasAtLeast(view, group, 1)) {
-            throw Refusal.of(
-                    Refusal.DUPLICATE_VALUE,
-                    "the unique " + index + " already has the values "
-                            + text(StoreKeys.tail(group, index.prefix.length())));
-        }
-    }
-
-    /** Returns why an index of the shard's version cannot be read, or empty if it can. Another shard's duplicates are no reason. */
-    static Optional<UnreadyIndex> unready(StateView view, Index<?> index) {
-        boolean building = view.get(index.unreadyKey).isPresent();
-        List<String> duplicates = new ArrayList<>();
-        if (index.unique) {
-            Span.of(index.unreadyKey, 0)
-                    .after(index.unreadyKey)
-                    .scan(
-                            view,
-                            (mark, value) -> duplicates.add(text(StoreKeys.tail(mark, index.unreadyKey.length())))
-                                    && duplicates.size() < MAX_NAMED_DUPLICATES);
-        }
-        return building || !duplicates.isEmpty()
-                ? Optional.of(new UnreadyIndex(index.name(), building, duplicates))
+    /** Returns why a unique index takes no further entry in a group. */
+    Optional<String> conflict(StateView view, Bytes group) {
+        return unique && StoreKeys.hasAtLeast(view, group, 1)
+                ? Optional.of("the unique index " + name + " already has the values "
+                        + StoreKeys.text(StoreKeys.tail(group, prefix.length())))
                 : Optional.empty();
     }
 
-    /** Whether this many keys begin with the elements of a tuple. */
-    static boolean hasAtLeast(StateView view, Bytes prefix, int count) {
-        int[] found = {0};
-        view.scan(prefix, Optional.of(TupleWriter.endOf(prefix)), (key, value) -> ++found[0] < count);
-        return found[0] == count;
-    }
-
-    private static Bytes mark(Index<?> index, Bytes group) {
-        return StoreKeys.join(index.unreadyKey, StoreKeys.tail(group, index.prefix.length()));
-    }
-
-    /** Shows strings, numbers and UUIDs as text, and the rare other values as the hexadecimal form of their element. */
-    static String text(Bytes tuple) {
-        StringJoiner values = new StringJoiner(", ", "(", ")");
-        for (TupleReader in = new TupleReader(tuple); in.hasNext(); ) {
-            int start = in.position();
-            in.skip();
-            Bytes element = tuple.slice(start, in.position() - start);
-            try {
-                values.add(CodecException.quote(RoutingKeys.of(element, 0).utf8()));
-            } catch (CodecException other) {
-                values.add("0x" + HexFormat.of().formatHex(element.toArray()));
-            }
+    /** Returns why an index of the shard's version cannot be read, or empty if it can. Another shard's duplicates are no reason. */
+    Optional<UnreadyIndex> unready(StateView view) {
+        boolean building = isBuilding(view);
+        List<String> duplicates = new ArrayList<>();
+        if (unique) {
+            Span.of(unreadyKey, 0)
+                    .after(unreadyKey)
+                    .scan(
+                            view,
+                            (mark, value) -> duplicates.add(StoreKeys.text(StoreKeys.tail(mark, unreadyKey.length())))
+                                    && duplicates.size() < MAX_NAMED_DUPLICATES);
         }
-        return values.toString();
+        return building || !duplicates.isEmpty()
+                ? Optional.of(new UnreadyIndex(name, building, duplicates))
+                : Optional.empty();
+    }
+
+    private Bytes mark(Bytes group) {
+        return StoreKeys.join(unreadyKey, StoreKeys.tail(group, prefix.length()));
     }
 }

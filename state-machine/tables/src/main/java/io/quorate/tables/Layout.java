@@ -90,14 +90,22 @@ final class Layout {
         own.forEach(index -> checkFields(index, index.fields, rows, table.rowType));
         List<Backfill<R>> backfills = declared.backfills().stream()
                 .filter(backfill -> backfill.table() == table && backfill.version() <= version)
-                .map(backfill -> new Backfill<>(
-                        (Backfill.Declaration<R>) backfill,
-                        declared.codecs().at(backfill.version()).of(table.rowType),
-                        own.stream()
-                                .filter(index -> declared.indexes().get(index) < backfill.version())
-                                .toList()))
+                .map(backfill -> bind((Declarations.BackfillFunction<R>) backfill, own))
                 .toList();
         return new StoredTable<>(table, rows, own, since <= version, timers, backfills);
+    }
+
+    private <R extends Record> Backfill<R> bind(Declarations.BackfillFunction<R> backfill, List<Index<R>> own) {
+        Table<?, R> table = backfill.table();
+        List<Backfill.Order<R>> orders = new ArrayList<>();
+        orders.add(new Backfill.Order<>(table.toString(), row -> table.fields.keyOf(Bytes.EMPTY, row)));
+        for (Index<R> index : own) {
+            if (declared.indexes().get(index) < backfill.version()) {
+                orders.add(new Backfill.Order<>(index.toString(), row -> index.fields.keyOf(Bytes.EMPTY, row)));
+            }
+        }
+        TupleCodec<R> rows = declared.codecs().at(backfill.version()).of(table.rowType);
+        return new Backfill<>(backfill.version(), backfill.function(), rows, orders);
     }
 
     private void checkFields(Object part, KeyFields<?> fields, TupleCodec<?> rows, Class<?> rowType) {
@@ -144,6 +152,21 @@ final class Layout {
                 .filter(stored -> !stored.backfills().isEmpty())
                 .sorted(Comparator.comparing(stored -> stored.table().name()))
                 .toList();
+    }
+
+    Migration migration() {
+        return new Migration(
+                version,
+                backfilled().stream().map(StoredTable::rewrites).toList(),
+                indexes.stream().map(index -> build(index)).toList());
+    }
+
+    private <R extends Record> Migration.Build build(Index<R> index) {
+        StoredTable<R> stored = table(index.table);
+        return new Migration.Build(
+                index.info(),
+                index.entries,
+                (transaction, row) -> stored.addToIndex(transaction, index, row.key(), row.row()));
     }
 
     boolean has(Index<?> index) {

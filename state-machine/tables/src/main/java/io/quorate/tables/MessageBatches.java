@@ -11,6 +11,7 @@ import io.quorate.tables.wire.Messages.Cursor;
 import io.quorate.tables.wire.Messages.Id;
 import io.quorate.tables.wire.Messages.Limits;
 import io.quorate.tables.wire.Messages.Message;
+import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -118,7 +119,7 @@ final class MessageBatches {
         }
         scanned = message.id();
         scannedBytes += ENVELOPE_BYTES + message.request().length();
-        Bytes routingKey = Handler.routingKeyOf(message.request());
+        Bytes routingKey = RoutingKeys.ofRequest(message.request());
         for (Filling filling : open) {
             if (!filling.full && scanned.isAfter(filling.cursor.after()) && filling.keys.test(routingKey)) {
                 filling.offer(message);

@@ -16,6 +16,7 @@ import io.quorate.tables.wire.Messages.Message;
 import io.quorate.tables.wire.Messages.ReadLost;
 import io.quorate.tables.wire.Messages.Rewind;
 import io.quorate.tables.wire.Reserved.RawPage;
+import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.util.List;
@@ -138,7 +139,7 @@ final class MessageLosses {
                 .filter(message -> message.origin().equals(search.origin())
                         && Position.of(message).isAfter(search.after())
                         && !Position.of(message).isAfter(search.upTo())
-                        && transaction.owns(Handler.routingKeyOf(message.request())))
+                        && transaction.owns(RoutingKeys.ofRequest(message.request())))
                 .toList();
         found.forEach(message -> list(transaction, loss.id(), message));
         long listed = loss.listed() + found.size();

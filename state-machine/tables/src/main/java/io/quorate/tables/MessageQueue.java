@@ -148,7 +148,7 @@ final class MessageQueue {
     }
 
     static UUID idOf(TupleWriter seed) {
-        Bytes digest = StoredCatalog.fingerprint(seed.toBytes());
+        Bytes digest = StoreKeys.fingerprint(seed.toBytes());
         return new UUID(digest.longAt(0), digest.longAt(Long.BYTES));
     }
 

@@ -2,11 +2,12 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.tables.codec.CodecException;
-import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.wire.Messages.Cause;
 import io.quorate.tables.wire.Messages.Deliver;
 import io.quorate.tables.wire.Messages.Message;
 import io.quorate.tables.wire.Messages.Receipt;
+import io.quorate.tables.wire.RefusalText;
+import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.util.Optional;
@@ -18,10 +19,20 @@ import java.util.random.RandomGenerator;
  * before a message that the shard cannot handle yet, so that the order holds.
  */
 final class MessageReceiver {
-    /** Runs a handler as it runs for a client. */
+    /** Runs a handler as it runs for a client, and undoes its writes unless the message is applied. */
     interface Handlers {
-        void run(Handler<?, ?> handler, Bytes encoded, Request<?> request, CommandContext context);
+        /** Returns empty if the message was applied. */
+        Optional<Unapplied> run(Bytes request, long revision, RandomGenerator random);
     }
+
+    /** Why a message was not applied. */
+    sealed interface Unapplied {}
+
+    /** The shard keeps the message, and the batch continues. */
+    record Declined(RefusalText refusal) implements Unapplied {}
+
+    /** The cause will pass, so the batch ends before the message. */
+    record Postponed(String reason, boolean congested, boolean jammed) implements Unapplied {}
 
     private final LogEntry entry;
     private final StateTransaction transaction;
@@ -37,16 +48,16 @@ final class MessageReceiver {
         this.nextRevision = Revisions.of(entry, transaction);
     }
 
-    static Receipt apply(
-            Layout layout, Deliver batch, LogEntry entry, StateTransaction transaction, Handlers handlers) {
+    static Receipt apply(Deliver batch, LogEntry entry, StateTransaction transaction, Handlers handlers) {
         MessageReceiver receiver = new MessageReceiver(entry, transaction);
-        return receiver.apply(batch, request -> receiver.handle(layout, handlers, request));
+        return receiver.apply(batch, request -> receiver.handle(handlers, request));
     }
 
     /** Keeps the messages of a batch that an operator has skipped as refused ones, or their sender would repeat the batch. */
     static void skip(Deliver batch, LogEntry entry, StateTransaction transaction) {
         MessageReceiver receiver = new MessageReceiver(entry, transaction);
-        Refusal refusal = new Refusal("skipped", "its batch has halted the shard, and an operator has skipped that");
+        RefusalText refusal = new RefusalText(
+                "its batch has halted the shard, and an operator has skipped that", Optional.of("skipped"));
         receiver.apply(batch, request -> receiver.keep(request, refusal));
     }
 
@@ -65,7 +76,7 @@ final class MessageReceiver {
         Optional<String> obstacle = Optional.empty();
         int handled = 0;
         for (Message message : batch.messages()) {
-            Bytes routingKey = Handler.routingKeyOf(message.request());
+            Bytes routingKey = RoutingKeys.ofRequest(message.request());
             if (!marks.isRepeat(message, routingKey)) {
                 obstacle = transaction.owns(routingKey)
                         ? handle.apply(message.request())
@@ -90,35 +101,20 @@ final class MessageReceiver {
                 handled, obstacle, congested, cause.filter(any -> batch.sender().isPresent()));
     }
 
-    private Optional<String> keep(Bytes encoded, Refusal refusal) {
+    private Optional<String> keep(Bytes encoded, RefusalText refusal) {
         RefusedMessages.keep(transaction, encoded, nextRevision++, transaction.wallClockMillis(entry), refusal);
         return Optional.empty();
     }
 
     /** Returns why the message must wait. */
-    private Optional<String> handle(Layout layout, Handlers handlers, Bytes encoded) {
-        TupleReader in = new TupleReader(encoded);
-        Handler<?, ?> handler;
-        Request<?> request;
-        try {
-            handler = layout.command(in.string());
-            request = handler.decode(in);
-        } catch (CodecException unknown) {
-            return Optional.of(unknown.getMessage() + "; deploy the sender's build, and run 'quorate shards upgrade'");
-        }
-        CommandContext context =
-                CommandContext.ofMessage(entry, handler.name(), nextRevision, random, transaction.featureLevel());
-        transaction.keepChanges();
-        try {
-            handlers.run(handler, encoded, request, context);
-        } catch (Refusal refusal) {
-            transaction.undoChanges();
-            if (context.isPassing(refusal)) {
-                congested = refusal.code().equals(Optional.of(Refusal.BACKLOG_FULL));
-                jammed = congested && context.isJammed();
-                return Optional.of(refusal.getMessage());
-            }
-            return keep(encoded, refusal);
+    private Optional<String> handle(Handlers handlers, Bytes encoded) {
+        Unapplied unapplied = handlers.run(encoded, nextRevision, random).orElse(null);
+        if (unapplied instanceof Declined declined) {
+            return keep(encoded, declined.refusal());
+        } else if (unapplied instanceof Postponed postponed) {
+            congested = postponed.congested();
+            jammed = postponed.jammed();
+            return Optional.of(postponed.reason());
         }
         nextRevision++;
         return Optional.empty();

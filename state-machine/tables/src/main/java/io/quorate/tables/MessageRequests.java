@@ -31,6 +31,7 @@ import io.quorate.tables.wire.Messages.Release;
 import io.quorate.tables.wire.Messages.Rewind;
 import io.quorate.tables.wire.Messages.Settle;
 import io.quorate.tables.wire.Reserved.RawPage;
+import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.VersionSupport;
@@ -45,11 +46,11 @@ final class MessageRequests {
     static void validate(Messages.Request command) {
         if (command instanceof Deliver batch) {
             checkKeys(List.of(batch.keys()));
-            batch.messages().forEach(message -> Handler.routingKeyOf(message.request()));
+            batch.messages().forEach(message -> RoutingKeys.ofRequest(message.request()));
         } else if (command instanceof Settle settle) {
             checkKeys(settle.stalled());
             settle.confirmed()
-                    .forEach(batch -> batch.messages().forEach(message -> Handler.routingKeyOf(message.request())));
+                    .forEach(batch -> batch.messages().forEach(message -> RoutingKeys.ofRequest(message.request())));
             checkKeys(settle.confirmed().stream().map(Confirmed::keys).toList());
             checkKeys(settle.blocked().stream().map(Blocked::keys).toList());
         } else if (command instanceof Rewind rewind) {
@@ -69,14 +70,23 @@ final class MessageRequests {
         }
     }
 
-    /** @throws Refusal below feature level 12, where a replica may be of release 0.7 */
-    static void checkLevel(StateTransaction transaction) {
-        if (transaction.featureLevel() < VersionSupport.OUTCOMES) {
-            throw Refusal.of(
-                    Refusal.BAD_REQUEST,
-                    "messages need feature level " + VersionSupport.OUTCOMES
-                            + "; raise it with 'quorate shards upgrade'");
-        }
+    /** Returns why the shard takes no messages below feature level 12, where a replica may be of release 0.7. */
+    static Optional<String> levelObjection(StateTransaction transaction) {
+        return transaction.featureLevel() < VersionSupport.OUTCOMES
+                ? needsLevel("messages", VersionSupport.OUTCOMES)
+                : Optional.empty();
+    }
+
+    /** Returns why a command must be refused at the shard's feature level. */
+    static Optional<String> levelObjection(Messages.Request command, StateTransaction transaction) {
+        return levelObjection(transaction)
+                .or(() -> !MessageQueue.isCounting(transaction) && needsCounting(command)
+                        ? needsLevel("the counts of messages", VersionSupport.SERVICES)
+                        : Optional.empty());
+    }
+
+    private static Optional<String> needsLevel(String subject, int level) {
+        return Optional.of(subject + " need feature level " + level + "; raise it with 'quorate shards upgrade'");
     }
 
     /** Returns true for a command that a replica of release 0.8 would refuse as malformed. */
@@ -89,23 +99,15 @@ final class MessageRequests {
         return !(command instanceof Messages.Resolve);
     }
 
+    /** @param command is valid, and has no {@link #levelObjection} */
     static Bytes apply(
-            Layout layout,
-            Messages.Request command,
-            LogEntry entry,
-            StateTransaction transaction,
-            MessageReceiver.Handlers handlers) {
-        checkLevel(transaction);
+            Messages.Request command, LogEntry entry, StateTransaction transaction, MessageReceiver.Handlers handlers) {
+
         if (MessageQueue.isCounting(transaction)) {
             MessageQueue.beginCounting(transaction);
-        } else if (needsCounting(command)) {
-            throw Refusal.of(
-                    Refusal.BAD_REQUEST,
-                    "the counts of messages need feature level " + VersionSupport.SERVICES
-                            + "; raise it with 'quorate shards upgrade'");
         }
         if (command instanceof Deliver batch) {
-            return Receipt.CODEC.encode(MessageReceiver.apply(layout, batch, entry, transaction, handlers));
+            return Receipt.CODEC.encode(MessageReceiver.apply(batch, entry, transaction, handlers));
         } else if (command instanceof Messages.Resolve resolve) {
             return Messages.Resolve.ANSWER.encode(RefusedMessages.resolve(resolve, entry, transaction));
         }
@@ -161,12 +163,12 @@ final class MessageRequests {
         }
     }
 
-    static Bytes query(Layout layout, Messages.Request query, StateView view) {
+    static Bytes query(Catalog catalog, Messages.Request query, StateView view) {
         if (query instanceof Collect collect) {
             checkKeys(collect.cursors().stream().map(Cursor::keys).toList());
-            return Collected.CODEC.encode(MessageBatches.collect(collect, view, isInUse(layout, view)));
+            return Collected.CODEC.encode(MessageBatches.collect(collect, view, isInUse(catalog, view)));
         } else if (query instanceof Messages.Count) {
-            return Messages.Count.ANSWER.encode(counts(layout, view));
+            return Messages.Count.ANSWER.encode(counts(catalog, view));
         } else if (query instanceof Messages.ReadLedger) {
             return MessageLedger.of(view).encode();
         } else if (query instanceof Messages.ReadRefused read) {
@@ -179,15 +181,15 @@ final class MessageRequests {
         throw new CodecException("a reserved command was sent as a query");
     }
 
-    private static boolean isInUse(Layout layout, StateView view) {
-        return layout.catalog().commands().stream().anyMatch(Catalog.CommandInfo::message)
+    private static boolean isInUse(Catalog catalog, StateView view) {
+        return catalog.commands().stream().anyMatch(Catalog.CommandInfo::message)
                 || QueueHead.of(view).isPresent()
-                || IndexEntries.hasAtLeast(view, LedgerKeys.MARKS, 1);
+                || StoreKeys.hasAtLeast(view, LedgerKeys.MARKS, 1);
     }
 
-    static MessageCounts counts(Layout layout, StateView view) {
+    static MessageCounts counts(Catalog catalog, StateView view) {
         return new MessageCounts(
-                isInUse(layout, view),
+                isInUse(catalog, view),
                 QueueHead.of(view).map(QueueHead::messages).orElse(0L),
                 MessageQueue.oldest(view).map(Message::sentMillis),
                 RefusedMessages.count(view));

@@ -117,7 +117,7 @@ public sealed class Reads permits Writes {
         checkReadable(range);
         StoredTable<R> stored = layout.table(range.table);
         Span span = after.map(cursor -> Cursors.rest(range.span, cursor)).orElse(range.span);
-        RawPage raw = span.page(view, limit, (key, value) -> load(range, key, value)
+        RawPage raw = span.page(view, Cursors.checkedLimit(limit), (key, value) -> load(range, key, value)
                 .orElseThrow(() -> new MustHaltException("an entry of " + range.index.orElseThrow() + " has no row")));
         raw.rows().forEach(row -> noteRow(range, StoreKeys.join(span.prefix(), row.key())));
         return Page.of(
@@ -170,7 +170,7 @@ public sealed class Reads permits Writes {
         if (!layout.has(index)) {
             return blank ? Optional.empty() : Optional.of("version " + version() + " does not have it");
         }
-        return IndexEntries.unready(view, index).map(Reads::describe);
+        return index.entries.unready(view).map(Reads::describe);
     }
 
     private static String describe(UnreadyIndex index) {

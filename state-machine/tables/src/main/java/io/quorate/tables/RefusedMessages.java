@@ -11,6 +11,7 @@ import io.quorate.tables.wire.Counts.Load;
 import io.quorate.tables.wire.Messages.Id;
 import io.quorate.tables.wire.Messages.Refused;
 import io.quorate.tables.wire.Messages.Resolve;
+import io.quorate.tables.wire.RefusalText;
 import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
@@ -73,14 +74,14 @@ final class RefusedMessages {
                 .orElse(row);
     }
 
-    static void keep(StateTransaction transaction, Bytes request, long revision, long millis, Refusal refusal) {
+    static void keep(StateTransaction transaction, Bytes request, long revision, long millis, RefusalText refusal) {
         Bytes key = new TupleWriter()
                 .raw(PREFIX)
-                .string(Handler.routingKeyOf(request).utf8())
+                .string(RoutingKeys.ofRequest(request).utf8())
                 .integer(revision)
                 .toBytes();
         // The round trip replaces a lone surrogate, which a tuple cannot hold.
-        String reason = Bytes.utf8(refusal.getMessage()).utf8();
+        String reason = Bytes.utf8(refusal.message()).utf8();
         if (transaction.featureLevel() < VersionSupport.SERVICES) {
             transaction.put(key, Refused.CODEC.encode(new Refused(millis, request, reason, refusal.code())));
         } else {

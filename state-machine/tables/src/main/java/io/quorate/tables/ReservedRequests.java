@@ -29,7 +29,7 @@ final class ReservedRequests {
             return Description.CODEC.encode(new Description(
                     layout.catalog(),
                     layout.indexes().stream()
-                            .flatMap(index -> IndexEntries.unready(view, index).stream())
+                            .flatMap(index -> index.entries.unready(view).stream())
                             .toList()));
         } else if (query instanceof Reserved.CountEvents) {
             return Reserved.Pending.CODEC.encode(new Reserved.Pending(Backlogs.of(layout, view, times)));
@@ -52,7 +52,8 @@ final class ReservedRequests {
         if (key.isPresent() && !span.contains(key.get())) {
             throw new CodecException("the key to continue after is outside the range");
         }
-        return RawPage.CODEC.encode(key.map(span::after).orElse(span).page(view, limit, (any, row) -> row));
+        return RawPage.CODEC.encode(
+                key.map(span::after).orElse(span).page(view, Cursors.checkedLimit(limit), (any, row) -> row));
     }
 
     static void validate(Layout layout, Reserved command) {

@@ -59,7 +59,7 @@ final class RowCheck {
         try {
             newest.table(stored.table()).computed(row.row());
             return stored.misplacement(view, row.key(), row.row())
-                    .map(problem -> "the row " + IndexEntries.text(StoreKeys.tail(row.key(), in.position())) + " of "
+                    .map(problem -> "the row " + StoreKeys.text(StoreKeys.tail(row.key(), in.position())) + " of "
                             + stored.table() + " is not found, because " + problem);
         } catch (MustHaltException unreadable) {
             return Optional.of(unreadable.getMessage());

@@ -193,7 +193,7 @@ public final class Schema {
         private final Map<Index<?>, Integer> dropped = new HashMap<>();
         private final Map<Outbox<?>, Integer> outboxes = new HashMap<>();
         private final List<Handler.Declaration<?, ?>> requests = new ArrayList<>();
-        private final List<Backfill.Declaration<?>> backfills = new ArrayList<>();
+        private final List<Declarations.BackfillFunction<?>> backfills = new ArrayList<>();
         private final Map<String, Integer> options = new HashMap<>();
         private Codecs codecs = Codecs.NEWEST;
         private int version = 1;
@@ -285,8 +285,8 @@ public final class Schema {
             check(
                     tables.getOrDefault(table, version) < version,
                     "version " + (version - 1) + " has no " + table + " to backfill");
-            Backfill.Declaration<R> backfill =
-                    new Backfill.Declaration<>(table, version, Objects.requireNonNull(function, "function"));
+            Declarations.BackfillFunction<R> backfill =
+                    new Declarations.BackfillFunction<>(table, version, Objects.requireNonNull(function, "function"));
             options.put(named(backfill.option()), version);
             backfills.add(backfill);
             return this;

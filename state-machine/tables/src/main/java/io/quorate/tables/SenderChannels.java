@@ -14,6 +14,7 @@ import io.quorate.tables.wire.Counts.Tally;
 import io.quorate.tables.wire.Messages.Confirmed;
 import io.quorate.tables.wire.Messages.Message;
 import io.quorate.tables.wire.Messages.Rewind;
+import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.util.ArrayList;
@@ -95,7 +96,7 @@ final class SenderChannels {
     }
 
     static Tally tallyOf(Message last, long count) {
-        return new Tally(last.origin(), Position.of(last), Handler.routingKeyOf(last.request()), count);
+        return new Tally(last.origin(), Position.of(last), RoutingKeys.ofRequest(last.request()), count);
     }
 
     private static Tally sum(Tally one, Tally other) {

@@ -6,8 +6,11 @@ import io.quorate.tables.messages.QueueHead;
 import io.quorate.tables.wire.Counts.Load;
 import io.quorate.tables.wire.Messages.Id;
 import io.quorate.tables.wire.Messages.Limits;
+import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * Adds the messages of one run of a handler to the queue, within its bounds. Each request has a bound of its own, so one that floods the
@@ -24,13 +27,18 @@ final class Sending {
         /** The sending request has too many pending ones. */
         FULL,
         /** Waiting would not help, so a message that wants to send it is refused. */
-        HOPELESS
+        HOPELESS,
+        /** The command sends more than any queue takes. */
+        EXCESS
     }
 
     /** A refusal to send. */
     record Objection(Shortage shortage, String reason) {}
 
-    private final CommandContext context;
+    private final LogEntry entry;
+    private final String sender;
+    private final boolean ofMessage;
+    private final LongSupplier revision;
     private final StateTransaction transaction;
     private Optional<Load> loadBefore = Optional.empty();
     private Optional<QueueHead> head = Optional.empty();
@@ -38,29 +46,28 @@ final class Sending {
     private int messages;
     private long bytes;
 
-    Sending(CommandContext context, StateTransaction transaction) {
-        this.context = context;
+    /** @param sender the name of the request whose handler runs */
+    Sending(LogEntry entry, String sender, boolean ofMessage, LongSupplier revision, StateTransaction transaction) {
+        this.entry = entry;
+        this.sender = sender;
+        this.ofMessage = ofMessage;
+        this.revision = revision;
         this.transaction = transaction;
     }
 
-    /**
-     * Stores a message, unless it finds no room.
-     *
-     * @throws Refusal if the command sends more than any queue takes
-     */
+    /** Stores a message, unless it finds no room. */
     Optional<Objection> send(String name, Bytes request) {
         if (loadBefore.isEmpty()) {
             head = QueueHead.of(transaction);
-            loadBefore = Optional.of(
-                    head.map(queue -> queue.loadOf(context.request)).orElse(new Load(context.request, 0, 0)));
+            loadBefore = Optional.of(head.map(queue -> queue.loadOf(sender)).orElse(new Load(sender, 0, 0)));
         }
         Optional<Objection> objection = head.flatMap(queue -> MessageQueue.isCounting(transaction)
                 ? objection(queue, name, request)
                 : objectionAtLevel12(queue, request));
         if (objection.isEmpty()) {
-            Id id = new Id(context.revision(transaction), messages++);
+            Id id = new Id(revision.getAsLong(), messages++);
             bytes += request.length();
-            head = Optional.of(MessageQueue.append(context.entry, transaction, head, context.request, id, request));
+            head = Optional.of(MessageQueue.append(entry, transaction, head, sender, id, request));
             if (!MessageQueue.isCounting(transaction)) { // The digest of a long entry counts each write.
                 MessageQueue.store(transaction, head.get());
             }
@@ -81,7 +88,7 @@ final class Sending {
     }
 
     private Optional<Objection> objectionAtLevel12(QueueHead queue, Bytes request) {
-        return isStalled(queue, request) || !context.ofMessage && queue.total().reaches(2)
+        return isStalled(queue, request) || !ofMessage && queue.total().reaches(2)
                 ? Optional.of(new Objection(
                         Shortage.STALLED, "the shard has too many undelivered messages; see 'quorate status'"))
                 : Optional.empty();
@@ -89,10 +96,10 @@ final class Sending {
 
     private Optional<Objection> objection(QueueHead queue, String name, Bytes request) {
         if (messages >= MAX_MESSAGES_OF_COMMAND || bytes + request.length() > MAX_BYTES_OF_COMMAND) {
-            throw Refusal.of(
-                    Refusal.BAD_VALUE,
-                    context.request + " sends more than " + MAX_MESSAGES_OF_COMMAND + " messages or "
-                            + (MAX_BYTES_OF_COMMAND >> 20) + " MiB; send them in parts, for example from a timer");
+            return Optional.of(new Objection(
+                    Shortage.EXCESS,
+                    sender + " sends more than " + MAX_MESSAGES_OF_COMMAND + " messages or "
+                            + (MAX_BYTES_OF_COMMAND >> 20) + " MiB; send them in parts, for example from a timer"));
         } else if (queue.blocked() && isBlocked(name, request)) {
             return Optional.of(new Objection(
                     Shortage.HOPELESS,
@@ -102,13 +109,13 @@ final class Sending {
                     Shortage.STALLED, "the shard has too many undelivered messages; see 'quorate status'"));
         }
         // A message that causes only one more does not add to the route's backlog, so it has more room.
-        if (!loadBefore.orElseThrow().reaches(context.ofMessage && messages == 0 ? 3 : 2)) {
+        if (!loadBefore.orElseThrow().reaches(ofMessage && messages == 0 ? 3 : 2)) {
             return Optional.empty();
         }
         boolean stalls = !limits().stalled().isEmpty();
         return Optional.of(new Objection(
                 stalls ? Shortage.STALLED : queue.overflowing() ? Shortage.HOPELESS : Shortage.FULL,
-                context.request + " has sent too many messages that are not delivered yet; see 'quorate status'"));
+                sender + " has sent too many messages that are not delivered yet; see 'quorate status'"));
     }
 
     private boolean isBlocked(String name, Bytes request) {
@@ -121,6 +128,6 @@ final class Sending {
     }
 
     private static boolean goesTo(Bytes keys, Bytes request) {
-        return MessageSender.decodeKeys(keys).test(Handler.routingKeyOf(request));
+        return MessageSender.decodeKeys(keys).test(RoutingKeys.ofRequest(request));
     }
 }

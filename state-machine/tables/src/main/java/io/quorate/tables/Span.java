@@ -79,14 +79,11 @@ record Span(Bytes prefix, int indexFields, Bytes from, Bytes to, boolean descend
     /**
      * Reads one page, whose keys lack the prefix.
      *
+     * @param limit from 1 to {@link #MAX_PAGE_ROWS}
      * @param load returns the row for a key and its value
      */
     RawPage page(StateView view, int limit, BinaryOperator<Bytes> load) {
-        if (limit < 1 || limit > MAX_PAGE_ROWS) {
-            throw Refusal.of(
-                    Refusal.BAD_REQUEST,
-                    "the limit of a page is " + limit + ", and must be from 1 to " + MAX_PAGE_ROWS);
-        }
+
         class Collector implements StateView.Visitor {
             final List<RawRow> rows = new ArrayList<>();
             Optional<Bytes> next = Optional.empty();

@@ -2,14 +2,19 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
-import io.quorate.tables.messages.LedgerKeys;
 import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.tables.wire.Reserved.RawRow;
+import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
@@ -22,21 +27,21 @@ import java.util.regex.Pattern;
  * (0, "revisions")                             after an import or messages: what to add to an LSN, see {@link Revisions}
  * (0, "last event")                            the revision of the newest event
  * (0, "import", row, position)                 a part of a large row, until its last one is imported
- * (0, "messages")                              the origin and the size of the {@link MessageQueue}
+ * (0, "messages")                              the origin and the size of the MessageQueue
  * (0, "stalled")                               the receivers that take no messages, or none of some request
  * (0, "uncounted")                             the last message for a receiver below feature level 13
- * (0, "holds")                                 the {@link MessageHolds} of backups
+ * (0, "holds")                                 the MessageHolds of backups
  * (0, "backfill", table)                       while a backfill runs: the key of the next row to compute
  * (0, "unready", index)                        while the index is built: the key of the next row to add
  * (0, "unready", index, values...)             no bytes; several rows have these values of a unique index
  * (1, table, key fields...)                    the row. The key is also the id of the row's timer
  * (2, outbox, routing key, revision, position) the event
- * (2, "refused messages", routing key, revision) see {@link RefusedMessages}
+ * (2, "refused messages", routing key, revision) see RefusedMessages
  * (3, index, values..., key fields...)         no bytes
- * (4, revision, position)                      a pending message, see {@link MessageQueue}
- * (5, ...) and (6, ...)                        the marks and the counts of messages, see {@link LedgerKeys}
- * (7, journal, number)                         a row of a {@link MessageJournal}
- * (8, loss, time, (revision, position))        a message of one of the {@link MessageLosses}
+ * (4, revision, position)                      a pending message, see MessageQueue
+ * (5, ...) and (6, ...)                        the marks and the counts of messages, see LedgerKeys
+ * (7, journal, number)                         a row of a MessageJournal
+ * (8, loss, time, (revision, position))        a message of one of the MessageLosses
  * </pre>
  */
 final class StoreKeys {
@@ -54,6 +59,7 @@ final class StoreKeys {
     static final Bytes LAST_EVENT =
             new TupleWriter().integer(0).string("last event").toBytes();
 
+    private static final int FINGERPRINT_BYTES = 16;
     private static final int PAGE_BYTES = 1 << 20;
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,62}");
 
@@ -111,5 +117,36 @@ final class StoreKeys {
     /** Returns the least key after this one. */
     static Bytes successor(Bytes key) {
         return join(key, Bytes.wrap(new byte[1]));
+    }
+
+    /** Whether this many keys begin with the elements of a tuple. */
+    static boolean hasAtLeast(StateView view, Bytes prefix, int count) {
+        int[] found = {0};
+        view.scan(prefix, Optional.of(TupleWriter.endOf(prefix)), (key, value) -> ++found[0] < count);
+        return found[0] == count;
+    }
+
+    static Bytes fingerprint(Bytes content) {
+        try {
+            return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(content.toArray()), 0, FINGERPRINT_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM must have SHA-256", e);
+        }
+    }
+
+    /** Shows strings, numbers and UUIDs as text, and the rare other values as the hexadecimal form of their element. */
+    static String text(Bytes tuple) {
+        StringJoiner values = new StringJoiner(", ", "(", ")");
+        for (TupleReader in = new TupleReader(tuple); in.hasNext(); ) {
+            int start = in.position();
+            in.skip();
+            Bytes element = tuple.slice(start, in.position() - start);
+            try {
+                values.add(CodecException.quote(RoutingKeys.of(element, 0).utf8()));
+            } catch (CodecException other) {
+                values.add("0x" + HexFormat.of().formatHex(element.toArray()));
+            }
+        }
+        return values.toString();
     }
 }

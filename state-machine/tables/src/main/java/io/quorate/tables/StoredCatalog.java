@@ -8,8 +8,6 @@ import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.wal.log.Bytes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,23 +18,14 @@ import java.util.Optional;
  */
 final class StoredCatalog {
     private static final TupleCodec<Catalog> CODEC = Codecs.NEWEST.of(Catalog.class);
-    private static final int FINGERPRINT_BYTES = 16;
 
     private StoredCatalog() {}
 
     static Bytes headOf(Catalog catalog) {
         return new TupleWriter()
                 .integer(catalog.version())
-                .bytes(fingerprint(CODEC.encode(catalog)))
+                .bytes(StoreKeys.fingerprint(CODEC.encode(catalog)))
                 .toBytes();
-    }
-
-    static Bytes fingerprint(Bytes content) {
-        try {
-            return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(content.toArray()), 0, FINGERPRINT_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM must have SHA-256", e);
-        }
     }
 
     /** Returns the layout in which the state is stored, or empty if nothing is. */
@@ -50,7 +39,8 @@ final class StoredCatalog {
         Optional<Bytes> head = transaction.get(StoreKeys.HEAD);
         if (head.isEmpty() || !head.get().equals(layout.head())) {
             if (head.isPresent()) {
-                Migration.begin(checked(schema, head.get(), transaction), layout, transaction);
+                layout.migration()
+                        .begin(checked(schema, head.get(), transaction).migration(), transaction);
             } else {
                 foreignData(schema, transaction).ifPresent(StoredCatalog::halt);
             }

@@ -54,6 +54,16 @@ record StoredTable<R extends Record>(
         return fields;
     }
 
+    /** Describes the work that stores each row as the latest backfill computes it. */
+    Migration.Rewrite rewrites() {
+        Backfill<R> latest = latestBackfill().orElseThrow();
+        return new Migration.Rewrite(table.name(), latest.version(), (transaction, row) -> {
+            if (latest.isDue(row.row())) {
+                rewrite(transaction, row.key(), row.row(), true);
+            }
+        });
+    }
+
     Optional<Backfill<R>> latestBackfill() {
         return backfills.isEmpty() ? Optional.empty() : Optional.of(backfills.get(backfills.size() - 1));
     }
@@ -105,8 +115,8 @@ record StoredTable<R extends Record>(
             List<Runnable> undo = new ArrayList<>();
             for (Index<R> index : indexes) {
                 storedGroupOfEntry(transaction, index, row, value, rowKey).ifPresent(group -> {
-                    IndexEntries.remove(transaction, index, group, rowKey);
-                    undo.add(() -> IndexEntries.backfill(transaction, index, group, rowKey));
+                    index.entries.remove(transaction, group, rowKey);
+                    undo.add(() -> index.entries.backfill(transaction, group, rowKey));
                 });
             }
             if (tryPut(transaction, newKey, row)) {
@@ -143,7 +153,7 @@ record StoredTable<R extends Record>(
         }
         index.groupOf(row)
                 .ifPresent(group ->
-                        IndexEntries.backfill(transaction, index, group, StoreKeys.tail(key, table.prefix.length())));
+                        index.entries.backfill(transaction, group, StoreKeys.tail(key, table.prefix.length())));
     }
 
     /** Returns why a stored row is not found by the values that it has when it is read. */
@@ -158,7 +168,7 @@ record StoredTable<R extends Record>(
         return indexes.stream()
                 .filter(index ->
                         !storedGroupOfEntry(view, index, row, value, rowKey).equals(index.groupOf(row)))
-                .filter(index -> view.get(index.unreadyKey).isEmpty())
+                .filter(index -> !index.entries.isBuilding(view))
                 .findFirst()
                 .map(index ->
                         "the constructor of " + table.rowType.getSimpleName() + " changes its fields in " + index);
@@ -226,9 +236,12 @@ record StoredTable<R extends Record>(
                     old.flatMap(oldRow -> groupOfEntry(transaction, index, oldRow, oldValue.get(), rowKey));
             Optional<Bytes> after = index.groupOf(row);
             if (!before.equals(after)) {
-                after.ifPresent(group -> IndexEntries.checkUnique(transaction, index, group));
-                before.ifPresent(group -> changes.add(() -> IndexEntries.remove(transaction, index, group, rowKey)));
-                after.ifPresent(group -> changes.add(() -> IndexEntries.add(transaction, group, rowKey)));
+                after.flatMap(group -> index.entries.conflict(transaction, group))
+                        .ifPresent(conflict -> {
+                            throw Refusal.of(Refusal.DUPLICATE_VALUE, conflict);
+                        });
+                before.ifPresent(group -> changes.add(() -> index.entries.remove(transaction, group, rowKey)));
+                after.ifPresent(group -> changes.add(() -> index.entries.add(transaction, group, rowKey)));
             }
         }
         changes.forEach(Runnable::run);
@@ -240,7 +253,7 @@ record StoredTable<R extends Record>(
             Bytes rowKey = StoreKeys.tail(key, table.prefix.length());
             for (Index<R> index : indexes) {
                 groupOfEntry(transaction, index, row, value, rowKey)
-                        .ifPresent(group -> IndexEntries.remove(transaction, index, group, rowKey));
+                        .ifPresent(group -> index.entries.remove(transaction, group, rowKey));
             }
         }
         if (timers) {

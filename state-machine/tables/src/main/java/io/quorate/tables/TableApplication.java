@@ -32,6 +32,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
 
 /**
  * Runs a {@link Schema} as an {@link Application}. The daemon and the test kit need a class with a constructor without arguments, so extend
@@ -155,13 +156,16 @@ public class TableApplication implements Application, Inspectable, MessageSender
         if (command.startsWith(Messages.START)) {
             Messages.Request request = Messages.decode(command).orElseThrow();
             MessageRequests.validate(request);
-            return () -> MessageRequests.apply(
-                    layout,
-                    request,
-                    entry,
-                    transaction,
-                    (handler, encoded, message, context) ->
-                            run(layout, handler, message, context, transaction, keyUse(handler, encoded, message)));
+            return () -> {
+                MessageRequests.levelObjection(request, transaction).ifPresent(tooLow -> {
+                    throw Refusal.of(Refusal.BAD_REQUEST, tooLow);
+                });
+                return MessageRequests.apply(
+                        request,
+                        entry,
+                        transaction,
+                        (message, revision, random) -> receive(layout, message, entry, revision, random, transaction));
+            };
         } else if (command.startsWith(Reserved.MARK)) {
             Reserved reserved = Reserved.decode(command, transaction.featureLevel());
             ReservedRequests.validate(layout, reserved);
@@ -176,6 +180,35 @@ public class TableApplication implements Application, Inspectable, MessageSender
         }
         Request<?> request = handler.decode(in);
         return () -> run(layout, handler, request, context, transaction, keyUse(handler, command, request));
+    }
+
+    private Optional<MessageReceiver.Unapplied> receive(
+            Layout layout,
+            Bytes message,
+            LogEntry entry,
+            long revision,
+            RandomGenerator random,
+            StateTransaction transaction) {
+        TupleReader in = new TupleReader(message);
+        Handler<?, ?> handler;
+        Request<?> request;
+        try {
+            handler = layout.command(in.string());
+            request = handler.decode(in);
+        } catch (CodecException unknown) {
+            String reason = unknown.getMessage() + "; deploy the sender's build, and run 'quorate shards upgrade'";
+            return Optional.of(new MessageReceiver.Postponed(reason, false, false));
+        }
+        CommandContext context =
+                CommandContext.ofMessage(entry, handler.name(), revision, random, transaction.featureLevel());
+        transaction.keepChanges();
+        try {
+            run(layout, handler, request, context, transaction, keyUse(handler, message, request));
+            return Optional.empty();
+        } catch (Refusal refusal) {
+            transaction.undoChanges();
+            return Optional.of(context.unapplied(refusal));
+        }
     }
 
     private Bytes run(
@@ -228,11 +261,11 @@ public class TableApplication implements Application, Inspectable, MessageSender
         return new Report(
                 Backlogs.of(layout, view, emitTimes),
                 layout.indexes().stream()
-                        .flatMap(index -> IndexEntries.unready(view, index).stream())
+                        .flatMap(index -> index.entries.unready(view).stream())
                         .filter(index -> !index.duplicates().isEmpty())
                         .map(Reserved.UnreadyIndex::name)
                         .toList(),
-                MessageRequests.counts(layout, view),
+                MessageRequests.counts(layout.catalog(), view),
                 rowCheck.advance(layout, schema.newest(), view),
                 rowCheck.hasMore());
     }
@@ -251,7 +284,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
         try {
             return unnamedKeys
                     .map(listener -> KeyUse.reporting(
-                            handler.name(), schema.routingKeys(Handler.routingKeyOf(encoded), request), listener))
+                            handler.name(), schema.routingKeys(RoutingKeys.ofRequest(encoded), request), listener))
                     .orElse(KeyUse.IGNORED);
         } catch (RuntimeException unnamed) { // A node applies a command whose keys cannot be named, so a test must too.
             return KeyUse.IGNORED;
@@ -279,7 +312,8 @@ public class TableApplication implements Application, Inspectable, MessageSender
         if (query.startsWith(CallQuery.START)) {
             return CallQueries.answer(schema, layout, query);
         } else if (query.startsWith(Messages.START)) {
-            return MessageRequests.query(layout, Messages.decode(query).orElseThrow(), view);
+            return MessageRequests.query(
+                    layout.catalog(), Messages.decode(query).orElseThrow(), view);
         } else if (query.startsWith(Reserved.MARK)) {
             try {
                 return ReservedRequests.query(layout, Reserved.decode(query), ComputedRows.of(layout, view), emitTimes);
@@ -390,6 +424,6 @@ public class TableApplication implements Application, Inspectable, MessageSender
     /** Stores the new version's catalog, runs its backfills, and builds its new indexes. */
     @Override
     public final Optional<Bytes> migrate(LogEntry entry, Bytes from, StateTransaction transaction) {
-        return Migration.step(StoredCatalog.update(schema, transaction), transaction);
+        return StoredCatalog.update(schema, transaction).migration().step(transaction);
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.tables.Delivery.Receiver;
 import io.quorate.tables.Handler.Kind;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.FullForm;
+import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome;
@@ -258,7 +259,7 @@ public final class TableClient {
         }
 
         ShardClient shard() {
-            return shards.at(() -> schema.routingKeys(Handler.routingKeyOf(bytes), request));
+            return shards.at(() -> schema.routingKeys(RoutingKeys.ofRequest(bytes), request));
         }
 
         R appendAndWait(ShardClient shard) {

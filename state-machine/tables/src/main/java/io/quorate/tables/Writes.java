@@ -51,7 +51,8 @@ public final class Writes extends Reads {
         this.entry = context.entry;
         this.emitTimes = emitTimes;
         this.transaction = transaction;
-        this.sending = new Sending(context, transaction);
+        this.sending = new Sending(
+                context.entry, context.request, context.ofMessage, () -> context.revision(transaction), transaction);
     }
 
     /**
@@ -121,7 +122,7 @@ public final class Writes extends Reads {
         context.erasures.checkForwarded(layout, handler, command, transaction);
         if (transaction.get(id).isEmpty()) {
             throw Refusal.of(Refusal.BAD_VALUE, "a timer needs its row in " + table);
-        } else if (!Handler.routingKeyOf(command).equals(routingKey)) {
+        } else if (!RoutingKeys.ofRequest(command).equals(routingKey)) {
             throw Refusal.of(
                     Refusal.BAD_VALUE,
                     "the first field of " + handler.name() + " must be the routing key of its row in " + table);
@@ -178,12 +179,13 @@ public final class Writes extends Reads {
         if (request.length() > MAX_MESSAGE_BYTES) {
             throw Refusal.of(Refusal.BAD_VALUE, "a message exceeds " + MAX_MESSAGE_BYTES + " bytes");
         }
-        try {
-            MessageRequests.checkLevel(transaction);
-        } catch (Refusal tooLow) {
-            throw passing(tooLow);
-        }
+        MessageRequests.levelObjection(transaction).ifPresent(tooLow -> {
+            throw passing(Refusal.of(Refusal.BAD_REQUEST, tooLow));
+        });
         sending.send(handler.name(), request).ifPresent(objection -> {
+            if (objection.shortage() == Sending.Shortage.EXCESS) {
+                throw Refusal.of(Refusal.BAD_VALUE, objection.reason());
+            }
             Refusal refusal = new Refusal(Refusal.BACKLOG_FULL, objection.reason());
             if (objection.shortage() == Sending.Shortage.FULL) {
                 context.noteJam();

@@ -7,6 +7,7 @@ import io.quorate.statemachine.store.BatchTransaction;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.tables.wire.Messages.Refused;
+import io.quorate.tables.wire.RefusalText;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.VersionSupport;
 import java.util.ArrayList;
@@ -34,7 +35,8 @@ class RefusedMessagesTest {
         state.useFeatureLevel(() -> VersionSupport.OUTCOMES);
         Bytes request = Bytes.wrap(HEX.parseHex("0241727269766500026100027a6f6500027370616d00"));
 
-        RefusedMessages.keep(state, request, 8, 0x1941f297c00L, new Refusal("spam", "no spam, please"));
+        RefusedMessages.keep(
+                state, request, 8, 0x1941f297c00L, new RefusalText("no spam, please", Optional.of("spam")));
 
         List<String> rows = new ArrayList<>();
         state.scan(

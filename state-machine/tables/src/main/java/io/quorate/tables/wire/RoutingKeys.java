@@ -28,6 +28,13 @@ public final class RoutingKeys {
 
     private RoutingKeys() {}
 
+    /** Returns the routing key of an encoded request. */
+    public static Bytes ofRequest(Bytes request) {
+        TupleReader in = new TupleReader(request);
+        in.skip();
+        return of(request, in.position());
+    }
+
     /** Whether a field of this shape can be a routing key. */
     public static boolean fits(Shape field) {
         return SCALARS.contains(field) || field instanceof Shape.EnumOf;
