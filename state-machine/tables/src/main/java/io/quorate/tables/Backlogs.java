@@ -3,6 +3,8 @@ package io.quorate.tables;
 import io.quorate.statemachine.app.Inspectable.Backlog;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.keys.Span;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,8 @@
 package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.tables.keys.Revisions;
+import io.quorate.tables.messages.MessageReceiver;
 import io.quorate.tables.wire.RefusalText;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;

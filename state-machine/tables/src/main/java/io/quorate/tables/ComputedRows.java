@@ -2,6 +2,7 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 

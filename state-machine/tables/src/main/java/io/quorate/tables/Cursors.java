@@ -1,5 +1,7 @@
 package io.quorate.tables;
 
+import io.quorate.tables.keys.Span;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.wal.log.Bytes;
 import java.util.Base64;
 

@@ -1,6 +1,7 @@
 package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.tables.keys.MustHaltException;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.VersionSupport;

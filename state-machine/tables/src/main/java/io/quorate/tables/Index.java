@@ -1,5 +1,7 @@
 package io.quorate.tables;
 
+import io.quorate.tables.indexes.IndexEntries;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;

@@ -5,6 +5,9 @@ import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleCodec;
+import io.quorate.tables.keys.MustHaltException;
+import io.quorate.tables.migrations.Backfill;
+import io.quorate.tables.migrations.Migration;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.VersionSupport;
@@ -132,7 +135,7 @@ final class Layout {
                 || catalog.options().contains(option);
     }
 
-    /** The value of {@link StoreKeys#HEAD} in a shard that has this catalog. */
+    /** The value of {@code StoreKeys.HEAD} in a shard that has this catalog. */
     Bytes head() {
         return head;
     }

@@ -2,6 +2,8 @@ package io.quorate.tables;
 
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.keys.Span;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;

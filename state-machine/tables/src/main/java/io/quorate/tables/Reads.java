@@ -2,6 +2,9 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.keys.MustHaltException;
+import io.quorate.tables.keys.Span;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.tables.wire.Reserved.UnreadyIndex;
 import io.quorate.tables.wire.RoutingKeys;

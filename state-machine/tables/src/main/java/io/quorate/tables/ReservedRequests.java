@@ -4,6 +4,9 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.keys.Revisions;
+import io.quorate.tables.keys.Span;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.Reserved.Description;
 import io.quorate.tables.wire.Reserved.Inserted;
@@ -85,7 +88,7 @@ final class ReservedRequests {
         }
         Reserved.Insert insert =
                 command instanceof Reserved.InsertPart part ? gather(part, transaction) : (Reserved.Insert) command;
-        Revisions.beforeImport(layout, entry, transaction);
+        Revisions.beforeImport(layout.catalog(), entry, transaction);
         return Inserted.CODEC.encode(insert(layout.table(insert.table()), insert.rows(), transaction));
     }
 

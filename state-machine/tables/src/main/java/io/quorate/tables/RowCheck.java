@@ -2,6 +2,9 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.keys.MustHaltException;
+import io.quorate.tables.keys.StepRows;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;

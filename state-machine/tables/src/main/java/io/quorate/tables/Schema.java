@@ -3,6 +3,7 @@ package io.quorate.tables;
 import io.quorate.tables.Handler.Kind;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;

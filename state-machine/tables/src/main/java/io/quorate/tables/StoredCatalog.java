@@ -6,6 +6,7 @@ import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.wal.log.Bytes;
 import java.util.List;

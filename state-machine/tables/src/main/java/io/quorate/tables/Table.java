@@ -4,6 +4,7 @@ import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.Timers;
+import io.quorate.tables.keys.MustHaltException;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.util.Optional;

@@ -28,13 +28,15 @@ class PlantedBankBugsTest {
                 LATE_COPIES,
                 ofBackup("StoredBackup", "RouteGroup.doubt(found)", "Optional.empty()")),
         A_RECEIVER_IS_NOT_REFILLED(
-                PROMOTIONS, "do not explain", ofTables("SenderChannels", "(lacks ? lacking : left)", "left")),
+                PROMOTIONS, "do not explain", ofTables("messages.SenderChannels", "(lacks ? lacking : left)", "left")),
         UNDONE_MESSAGES_ARE_NOT_NAMED(
                 PROMOTIONS,
                 "do not explain",
                 ofTables("messages.RouteAudit", "if (ahead.isEmpty())", "if (ahead != null)")),
         A_LOSS_COUNTS_ONE_MESSAGE_TOO_MANY(
-                RESTORES, "do not explain", ofTables("MessageLosses", "Math.max(loss.count(), listed)", "listed + 1"));
+                RESTORES,
+                "do not explain",
+                ofTables("messages.MessageLosses", "Math.max(loss.count(), listed)", "listed + 1"));
 
         private final String scenario;
         private final String symptom;

@@ -17,11 +17,11 @@ class PlantedMessageBugsTest {
     private static final String GOING_BACK = "afterShardsGoBackEachMessageIsAppliedOnceOrIsListed";
 
     enum PlantedBug {
-        A_REPEAT_IS_APPLIED(RANDOM, "MessageReceiver", "marks.store(batch);", ""),
-        THE_HALVES_SHARE_AN_ORIGIN(RANDOM, "MessageQueue", "old.timeline() == timeline", "true"),
+        A_REPEAT_IS_APPLIED(RANDOM, "messages.MessageReceiver", "marks.store(batch);", ""),
+        THE_HALVES_SHARE_AN_ORIGIN(RANDOM, "messages.MessageQueue", "old.timeline() == timeline", "true"),
         A_LANE_SKIPS_WHAT_HAS_FAILED(
                 RANDOM,
-                "Lane",
+                "courier.Lane",
                 "emptyAtLsn = -1;\n        if (isTooLarge",
                 "after = batch.last();\n        if (isTooLarge"),
         A_MARK_IGNORES_THE_TIME(
@@ -34,11 +34,14 @@ class PlantedMessageBugsTest {
                 "messages.Marks",
                 "computeIfAbsent(mark.keys(), MessageSender::decodeKeys)",
                 "computeIfAbsent(mark.keys(), any -> key -> true)"),
-        A_BATCH_HIDES_A_GAP(GOING_BACK, "MessageReceiver", "marks.hasGapBefore(batch)", "false"),
-        AN_IDLE_RECEIVER_IS_NOT_REFILLED(GOING_BACK, "SenderChannels", "(lacks ? lacking : left)", "left"),
+        A_BATCH_HIDES_A_GAP(GOING_BACK, "messages.MessageReceiver", "marks.hasGapBefore(batch)", "false"),
+        AN_IDLE_RECEIVER_IS_NOT_REFILLED(GOING_BACK, "messages.SenderChannels", "(lacks ? lacking : left)", "left"),
         UNDONE_MESSAGES_ARE_NOT_NAMED(GOING_BACK, "messages.RouteAudit", "if (ahead.isEmpty())", "if (ahead != null)"),
         A_SPLIT_FORGETS_AN_ORIGIN(
-                RANDOM, "MessageQueue", "old.last().ifPresent(last -> noteLast(transaction, old.origin(), last));", "");
+                RANDOM,
+                "messages.MessageQueue",
+                "old.last().ifPresent(last -> noteLast(transaction, old.origin(), last));",
+                "");
 
         private final String test;
         private final Patch patch;

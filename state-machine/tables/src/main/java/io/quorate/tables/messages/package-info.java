@@ -1,4 +1,5 @@
 /**
- * The counts by which shards find out that one of them has gone back in time, and the pure checks of those counts.
+ * What a shard stores about messages: its queue, the marks of those it has handled, and the counts by which shards find out that one of
+ * them has gone back in time.
  */
 package io.quorate.tables.messages;

@@ -1,4 +1,4 @@
-package io.quorate.tables;
+package io.quorate.tables.courier;
 
 import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.wire.Counts.Load;

@@ -1,7 +1,6 @@
-package io.quorate.tables;
+package io.quorate.tables.messages;
 
 import io.quorate.statemachine.app.StateTransaction;
-import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.wire.Counts.Channel;
 import io.quorate.tables.wire.Counts.Position;
 import io.quorate.tables.wire.Counts.Tally;

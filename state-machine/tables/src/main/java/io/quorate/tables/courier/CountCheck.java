@@ -1,4 +1,4 @@
-package io.quorate.tables;
+package io.quorate.tables.courier;
 
 import io.quorate.statemachine.route.MessageSender.Network;
 import io.quorate.tables.codec.TupleReader;

@@ -1,4 +1,4 @@
-package io.quorate.tables;
+package io.quorate.tables.keys;
 
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleReader;
@@ -19,35 +19,35 @@ import java.util.function.BinaryOperator;
  * @param indexFields how many elements lie between the prefix and the row's key
  * @param to exclusive
  */
-record Span(Bytes prefix, int indexFields, Bytes from, Bytes to, boolean descending) {
+public record Span(Bytes prefix, int indexFields, Bytes from, Bytes to, boolean descending) {
     // A command can read a page, so these limits are part of every apply function and must not change.
-    static final int MAX_PAGE_ROWS = 10_000;
+    public static final int MAX_PAGE_ROWS = 10_000;
     static final int MAX_PAGE_BYTES = 1 << 20;
     static final int MAX_HIDDEN_ROWS = 10_000;
 
-    static Span of(Bytes prefix, int indexFields) {
+    public static Span of(Bytes prefix, int indexFields) {
         return new Span(prefix, indexFields, prefix, TupleWriter.endOf(prefix), false);
     }
 
-    Span between(Bytes newFrom, Bytes newTo) {
+    public Span between(Bytes newFrom, Bytes newTo) {
         return new Span(prefix, indexFields, newFrom, newTo, descending);
     }
 
-    Span reversed() {
+    public Span reversed() {
         return new Span(prefix, indexFields, from, to, !descending);
     }
 
-    boolean contains(Bytes key) {
+    public boolean contains(Bytes key) {
         return key.compareTo(from) >= 0 && key.compareTo(to) < 0;
     }
 
     /** Returns what is left after a key that this contains. */
-    Span after(Bytes key) {
+    public Span after(Bytes key) {
         return descending ? between(from, key) : between(StoreKeys.successor(key), to);
     }
 
     /** Returns where the fields of the row's key begin in one of these keys. */
-    int rowKeyOffset(Bytes key) {
+    public int rowKeyOffset(Bytes key) {
         if (indexFields == 0) {
             return prefix.length();
         }
@@ -72,7 +72,7 @@ record Span(Bytes prefix, int indexFields, Bytes from, Bytes to, boolean descend
         }
     }
 
-    void scan(StateView view, StateView.Visitor visitor) {
+    public void scan(StateView view, StateView.Visitor visitor) {
         scanAll(view, (key, value) -> !isOwned(view, key) || visitor.visit(key, value));
     }
 
@@ -82,7 +82,7 @@ record Span(Bytes prefix, int indexFields, Bytes from, Bytes to, boolean descend
      * @param limit from 1 to {@link #MAX_PAGE_ROWS}
      * @param load returns the row for a key and its value
      */
-    RawPage page(StateView view, int limit, BinaryOperator<Bytes> load) {
+    public RawPage page(StateView view, int limit, BinaryOperator<Bytes> load) {
 
         class Collector implements StateView.Visitor {
             final List<RawRow> rows = new ArrayList<>();

@@ -1,10 +1,9 @@
-package io.quorate.tables;
+package io.quorate.tables.messages;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleWriter;
-import io.quorate.tables.messages.LedgerKeys;
-import io.quorate.tables.messages.MessageLedger;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.Counts.Loss;
 import io.quorate.tables.wire.Counts.LossKind;
 import io.quorate.tables.wire.Counts.Position;

@@ -1,9 +1,10 @@
-package io.quorate.tables;
+package io.quorate.tables.courier;
 
 import static io.quorate.statemachine.route.MessageSender.Courier.RETRY_MILLIS;
 
 import io.quorate.statemachine.route.MessageSender.Network;
 import io.quorate.tables.messages.MessageLedger;
+import io.quorate.tables.messages.SenderChannels;
 import io.quorate.tables.wire.Counts.Peer;
 import io.quorate.tables.wire.Counts.Tally;
 import io.quorate.tables.wire.Messages.Batch;

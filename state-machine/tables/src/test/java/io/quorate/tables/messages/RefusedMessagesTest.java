@@ -1,4 +1,4 @@
-package io.quorate.tables;
+package io.quorate.tables.messages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.quorate.tables;
+package io.quorate.tables.keys;
 
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.CodecException;
@@ -44,16 +44,17 @@ import java.util.regex.Pattern;
  * (8, loss, time, (revision, position))        a message of one of the MessageLosses
  * </pre>
  */
-final class StoreKeys {
-    static final int ROWS = 1;
-    static final int EVENTS = 2;
-    static final int ENTRIES = 3;
-    static final int MESSAGES = 4;
-    static final int JOURNALS = 7;
-    static final int LOST = 8;
+public final class StoreKeys {
+    public static final int ROWS = 1;
+    public static final int EVENTS = 2;
+    public static final int ENTRIES = 3;
+    public static final int MESSAGES = 4;
+    public static final int JOURNALS = 7;
+    public static final int LOST = 8;
 
-    static final Bytes HEAD = new TupleWriter().integer(0).string("head").toBytes();
-    static final Bytes CATALOG = new TupleWriter().integer(0).string("catalog").toBytes();
+    public static final Bytes HEAD = new TupleWriter().integer(0).string("head").toBytes();
+    public static final Bytes CATALOG =
+            new TupleWriter().integer(0).string("catalog").toBytes();
     static final Bytes REVISIONS =
             new TupleWriter().integer(0).string("revisions").toBytes();
     static final Bytes LAST_EVENT =
@@ -65,23 +66,23 @@ final class StoreKeys {
 
     private StoreKeys() {}
 
-    static Bytes start(int kind) {
+    public static Bytes start(int kind) {
         return new TupleWriter().integer(kind).toBytes();
     }
 
-    static Bytes prefix(int kind, String name) {
+    public static Bytes prefix(int kind, String name) {
         return new TupleWriter().integer(kind).string(checkedName(name)).toBytes();
     }
 
-    static Bytes unready(String index) {
+    public static Bytes unready(String index) {
         return new TupleWriter().integer(0).string("unready").string(index).toBytes();
     }
 
-    static Bytes backfill(String table) {
+    public static Bytes backfill(String table) {
         return new TupleWriter().integer(0).string("backfill").string(table).toBytes();
     }
 
-    static String checkedName(String name) {
+    public static String checkedName(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException("the name " + CodecException.quote(name)
                     + " must begin with a letter, and have at most 63 lower-case letters, digits and dashes");
@@ -89,19 +90,20 @@ final class StoreKeys {
         return name;
     }
 
-    static Bytes join(Bytes first, Bytes second) {
+    public static Bytes join(Bytes first, Bytes second) {
         byte[] both = new byte[first.length() + second.length()];
         first.copyTo(both, 0);
         second.copyTo(both, first.length());
         return Bytes.wrap(both);
     }
 
-    static Bytes tail(Bytes key, int offset) {
+    public static Bytes tail(Bytes key, int offset) {
         return key.slice(offset, key.length() - offset);
     }
 
     /** Reads the rows with a prefix, also those of other shards. A page's keys lack the prefix. */
-    static RawPage page(StateView view, Bytes prefix, Optional<Bytes> after, int limit, UnaryOperator<Bytes> value) {
+    public static RawPage page(
+            StateView view, Bytes prefix, Optional<Bytes> after, int limit, UnaryOperator<Bytes> value) {
         List<RawRow> rows = new ArrayList<>();
         long[] bytes = {0};
         Bytes from = after.map(last -> successor(join(prefix, last))).orElse(prefix);
@@ -115,18 +117,18 @@ final class StoreKeys {
     }
 
     /** Returns the least key after this one. */
-    static Bytes successor(Bytes key) {
+    public static Bytes successor(Bytes key) {
         return join(key, Bytes.wrap(new byte[1]));
     }
 
     /** Whether this many keys begin with the elements of a tuple. */
-    static boolean hasAtLeast(StateView view, Bytes prefix, int count) {
+    public static boolean hasAtLeast(StateView view, Bytes prefix, int count) {
         int[] found = {0};
         view.scan(prefix, Optional.of(TupleWriter.endOf(prefix)), (key, value) -> ++found[0] < count);
         return found[0] == count;
     }
 
-    static Bytes fingerprint(Bytes content) {
+    public static Bytes fingerprint(Bytes content) {
         try {
             return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(content.toArray()), 0, FINGERPRINT_BYTES);
         } catch (NoSuchAlgorithmException e) {
@@ -135,7 +137,7 @@ final class StoreKeys {
     }
 
     /** Shows strings, numbers and UUIDs as text, and the rare other values as the hexadecimal form of their element. */
-    static String text(Bytes tuple) {
+    public static String text(Bytes tuple) {
         StringJoiner values = new StringJoiner(", ", "(", ")");
         for (TupleReader in = new TupleReader(tuple); in.hasNext(); ) {
             int start = in.position();

@@ -1,11 +1,11 @@
-package io.quorate.tables;
+package io.quorate.tables.messages;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
-import io.quorate.tables.messages.LedgerKeys;
-import io.quorate.tables.messages.QueueHead;
+import io.quorate.tables.keys.Revisions;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.Counts.Load;
 import io.quorate.tables.wire.Counts.Position;
 import io.quorate.tables.wire.Messages.Id;

@@ -1,4 +1,4 @@
-package io.quorate.tables;
+package io.quorate.tables.messages;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
@@ -6,7 +6,7 @@ import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
-import io.quorate.tables.messages.LedgerKeys;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.Counts.JournalHead;
 import io.quorate.tables.wire.Counts.Peer;
 import io.quorate.tables.wire.Messages.Forget;

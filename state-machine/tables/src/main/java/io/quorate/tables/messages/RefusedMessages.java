@@ -1,4 +1,4 @@
-package io.quorate.tables;
+package io.quorate.tables.messages;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
@@ -6,7 +6,9 @@ import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
-import io.quorate.tables.messages.LedgerKeys;
+import io.quorate.tables.keys.Revisions;
+import io.quorate.tables.keys.Span;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.Counts.Load;
 import io.quorate.tables.wire.Messages.Id;
 import io.quorate.tables.wire.Messages.Refused;
@@ -26,7 +28,7 @@ import java.util.Optional;
  * <p>From feature level 13, the reason and the code have a row of their own. No check compares its value, and no step of a trim reads it, so
  * builds may word a refusal differently.
  */
-final class RefusedMessages {
+public final class RefusedMessages {
     /** Bounds the time of one count. */
     static final int MAX_COUNTED = 10_000;
 
@@ -47,7 +49,7 @@ final class RefusedMessages {
 
     private RefusedMessages() {}
 
-    static boolean isWording(Bytes key) {
+    public static boolean isWording(Bytes key) {
         return key.startsWith(WORDINGS);
     }
 
@@ -56,7 +58,7 @@ final class RefusedMessages {
     }
 
     /** Deletes the row of any event, with its wording if it is a refused message that has one. */
-    static void deleteEvent(StateTransaction transaction, Bytes key) {
+    public static void deleteEvent(StateTransaction transaction, Bytes key) {
         transaction.delete(key);
         if (key.startsWith(PREFIX) && transaction.get(wordingKey(key)).isPresent()) {
             transaction.delete(wordingKey(key));
@@ -110,7 +112,7 @@ final class RefusedMessages {
     }
 
     /** Notes that a trim drops an event, which may be a refused message. */
-    static void trimmed(StateTransaction transaction, RawRow event) {
+    public static void trimmed(StateTransaction transaction, RawRow event) {
         if (event.key().startsWith(PREFIX)) {
             count(transaction, Refused.CODEC.decode(event.row()).request(), -1);
         }

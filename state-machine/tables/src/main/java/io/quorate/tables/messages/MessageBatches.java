@@ -1,8 +1,7 @@
-package io.quorate.tables;
+package io.quorate.tables.messages;
 
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.route.MessageSender;
-import io.quorate.tables.messages.QueueHead;
 import io.quorate.tables.wire.Counts.Tally;
 import io.quorate.tables.wire.Messages.Batch;
 import io.quorate.tables.wire.Messages.Collect;

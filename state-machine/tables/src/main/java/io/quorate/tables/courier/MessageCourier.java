@@ -1,4 +1,4 @@
-package io.quorate.tables;
+package io.quorate.tables.courier;
 
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.MessageSender;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * Reads a shard's pending messages, sends them to each receiver in a {@link Lane} of its own, and settles those that were handled. It has
  * no clock or thread, and keeps nothing that a successor needs.
  */
-final class MessageCourier implements MessageSender.Courier {
+public final class MessageCourier implements MessageSender.Courier {
     /** The pause between two reads, so that the lanes share a scan and their batches grow. It is longer while a batch is under way. */
     private static final long READ_PAUSE_MILLIS = 2;
 
@@ -72,7 +72,7 @@ final class MessageCourier implements MessageSender.Courier {
     private long readAtMillis = Long.MIN_VALUE / 2;
     private long settleAtMillis = Long.MIN_VALUE;
 
-    MessageCourier(ShardId sender, Network network) {
+    public MessageCourier(ShardId sender, Network network) {
         this.sender = sender;
         this.network = network;
         this.rounds = new CountRounds(new CountCheck(sender, network));

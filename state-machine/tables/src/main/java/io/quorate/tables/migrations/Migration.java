@@ -1,7 +1,10 @@
-package io.quorate.tables;
+package io.quorate.tables.migrations;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.indexes.IndexEntries;
+import io.quorate.tables.keys.StepRows;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.Catalog.IndexInfo;
 import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.wal.log.Bytes;
@@ -17,15 +20,15 @@ import java.util.function.BiConsumer;
  * @param rewrites those of the tables that have a backfill up to the version, by name
  * @param builds those of the version's indexes, by name
  */
-record Migration(int version, List<Rewrite> rewrites, List<Build> builds) {
+public record Migration(int version, List<Rewrite> rewrites, List<Build> builds) {
     /** @param version that of the table's latest backfill */
-    record Rewrite(String table, int version, BiConsumer<StateTransaction, RawRow> action) {}
+    public record Rewrite(String table, int version, BiConsumer<StateTransaction, RawRow> action) {}
 
     /** @param action adds a row to the index */
-    record Build(IndexInfo index, IndexEntries entries, BiConsumer<StateTransaction, RawRow> action) {}
+    public record Build(IndexInfo index, IndexEntries entries, BiConsumer<StateTransaction, RawRow> action) {}
 
     /** @param from that of the version in which the state is stored */
-    void begin(Migration from, StateTransaction transaction) {
+    public void begin(Migration from, StateTransaction transaction) {
         for (Build old : from.builds) {
             if (!has(old.index())) {
                 old.entries().drop(transaction);
@@ -53,7 +56,7 @@ record Migration(int version, List<Rewrite> rewrites, List<Build> builds) {
     }
 
     /** Does a part of the first unfinished backfill or index. Returns where it began, or empty if all were complete. */
-    Optional<Bytes> step(StateTransaction transaction) {
+    public Optional<Bytes> step(StateTransaction transaction) {
         List<Job> jobs = new ArrayList<>();
         rewrites.forEach(each -> jobs.add(new Job(StoreKeys.backfill(each.table()), each.table(), each.action())));
         for (Build build : builds) {

@@ -1,4 +1,4 @@
-package io.quorate.tables;
+package io.quorate.tables.keys;
 
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.wire.Reserved.RawRow;
@@ -12,12 +12,12 @@ import java.util.Optional;
  *
  * @param next where the following step begins, or empty after the last one
  */
-record StepRows(List<RawRow> rows, Optional<Bytes> next) {
+public record StepRows(List<RawRow> rows, Optional<Bytes> next) {
     // Replicas with different builds must take the same steps, so these limits must not change.
     static final int MAX_ROWS = 1000;
     static final int MAX_BYTES = 1 << 20;
 
-    static StepRows read(StateView view, Bytes from, Bytes to) {
+    public static StepRows read(StateView view, Bytes from, Bytes to) {
         List<RawRow> rows = new ArrayList<>();
         List<Bytes> next = new ArrayList<>(1);
         long[] bytes = {0};

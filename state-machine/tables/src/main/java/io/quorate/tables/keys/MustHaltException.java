@@ -1,14 +1,14 @@
-package io.quorate.tables;
+package io.quorate.tables.keys;
 
 /** A failure that never becomes a refusal, because the data is broken, or a replica with another build may apply the command. */
-final class MustHaltException extends IllegalStateException {
+public final class MustHaltException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
-    MustHaltException(String message) {
+    public MustHaltException(String message) {
         super(message);
     }
 
-    MustHaltException(String message, Throwable cause) {
+    public MustHaltException(String message, Throwable cause) {
         super(message, cause);
     }
 }

@@ -1,7 +1,8 @@
-package io.quorate.tables;
+package io.quorate.tables.messages;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.keys.Revisions;
 import io.quorate.tables.wire.Messages.Cause;
 import io.quorate.tables.wire.Messages.Deliver;
 import io.quorate.tables.wire.Messages.Message;
@@ -18,21 +19,21 @@ import java.util.random.RandomGenerator;
  * Applies one batch of messages. Each is a command of its own, with its own revision, and a refusal undoes only that one. The batch ends
  * before a message that the shard cannot handle yet, so that the order holds.
  */
-final class MessageReceiver {
+public final class MessageReceiver {
     /** Runs a handler as it runs for a client, and undoes its writes unless the message is applied. */
-    interface Handlers {
+    public interface Handlers {
         /** Returns empty if the message was applied. */
         Optional<Unapplied> run(Bytes request, long revision, RandomGenerator random);
     }
 
     /** Why a message was not applied. */
-    sealed interface Unapplied {}
+    public sealed interface Unapplied {}
 
     /** The shard keeps the message, and the batch continues. */
-    record Declined(RefusalText refusal) implements Unapplied {}
+    public record Declined(RefusalText refusal) implements Unapplied {}
 
     /** The cause will pass, so the batch ends before the message. */
-    record Postponed(String reason, boolean congested, boolean jammed) implements Unapplied {}
+    public record Postponed(String reason, boolean congested, boolean jammed) implements Unapplied {}
 
     private final LogEntry entry;
     private final StateTransaction transaction;

@@ -1,4 +1,4 @@
-package io.quorate.tables;
+package io.quorate.tables.messages;
 
 import io.quorate.statemachine.app.Inspectable.MessageCounts;
 import io.quorate.statemachine.app.StateTransaction;
@@ -6,9 +6,7 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleWriter;
-import io.quorate.tables.messages.LedgerKeys;
-import io.quorate.tables.messages.MessageLedger;
-import io.quorate.tables.messages.QueueHead;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Counts.Loss;
 import io.quorate.tables.wire.Counts.Mark;
@@ -39,11 +37,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** Answers the requests of {@link Messages}. A bad one causes a {@link CodecException}. */
-final class MessageRequests {
+public final class MessageRequests {
     private MessageRequests() {}
 
     /** Checks that nothing in a command can make {@link #apply} fail. */
-    static void validate(Messages.Request command) {
+    public static void validate(Messages.Request command) {
         if (command instanceof Deliver batch) {
             checkKeys(List.of(batch.keys()));
             batch.messages().forEach(message -> RoutingKeys.ofRequest(message.request()));
@@ -71,14 +69,14 @@ final class MessageRequests {
     }
 
     /** Returns why the shard takes no messages below feature level 12, where a replica may be of release 0.7. */
-    static Optional<String> levelObjection(StateTransaction transaction) {
+    public static Optional<String> levelObjection(StateTransaction transaction) {
         return transaction.featureLevel() < VersionSupport.OUTCOMES
                 ? needsLevel("messages", VersionSupport.OUTCOMES)
                 : Optional.empty();
     }
 
     /** Returns why a command must be refused at the shard's feature level. */
-    static Optional<String> levelObjection(Messages.Request command, StateTransaction transaction) {
+    public static Optional<String> levelObjection(Messages.Request command, StateTransaction transaction) {
         return levelObjection(transaction)
                 .or(() -> !MessageQueue.isCounting(transaction) && needsCounting(command)
                         ? needsLevel("the counts of messages", VersionSupport.SERVICES)
@@ -100,7 +98,7 @@ final class MessageRequests {
     }
 
     /** @param command is valid, and has no {@link #levelObjection} */
-    static Bytes apply(
+    public static Bytes apply(
             Messages.Request command, LogEntry entry, StateTransaction transaction, MessageReceiver.Handlers handlers) {
 
         if (MessageQueue.isCounting(transaction)) {
@@ -148,7 +146,7 @@ final class MessageRequests {
     }
 
     /** Takes the place of {@link #apply} for any entry that an operator has skipped. */
-    static void skipped(LogEntry entry, StateTransaction transaction) {
+    public static void skipped(LogEntry entry, StateTransaction transaction) {
         Optional<Messages.Request> command;
         try {
             command = Messages.decode(entry.payload());
@@ -163,7 +161,7 @@ final class MessageRequests {
         }
     }
 
-    static Bytes query(Catalog catalog, Messages.Request query, StateView view) {
+    public static Bytes query(Catalog catalog, Messages.Request query, StateView view) {
         if (query instanceof Collect collect) {
             checkKeys(collect.cursors().stream().map(Cursor::keys).toList());
             return Collected.CODEC.encode(MessageBatches.collect(collect, view, isInUse(catalog, view)));
@@ -187,7 +185,7 @@ final class MessageRequests {
                 || StoreKeys.hasAtLeast(view, LedgerKeys.MARKS, 1);
     }
 
-    static MessageCounts counts(Catalog catalog, StateView view) {
+    public static MessageCounts counts(Catalog catalog, StateView view) {
         return new MessageCounts(
                 isInUse(catalog, view),
                 QueueHead.of(view).map(QueueHead::messages).orElse(0L),

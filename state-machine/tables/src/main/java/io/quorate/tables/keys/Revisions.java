@@ -1,8 +1,9 @@
-package io.quorate.tables;
+package io.quorate.tables.keys;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.wire.Catalog;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.VersionSupport;
@@ -12,20 +13,20 @@ import io.quorate.wal.log.VersionSupport;
  * revisions continue at the wall clock's microseconds, as a restore does, and the revisions of events always follow that clock. A shard applies
  * fewer entries than that, so they are above those of every earlier shard.
  */
-final class Revisions {
+public final class Revisions {
     /** The microseconds of the year 2112. A later clock is ignored, so that revisions stay below 2^53. */
     private static final long LATEST_CLOCK_MILLIS = (1L << 52) / 1000;
 
     private Revisions() {}
 
-    static long of(LogEntry entry, StateTransaction transaction) {
+    public static long of(LogEntry entry, StateTransaction transaction) {
         return Math.max(
                 transaction.revisionOf(entry),
                 stored(StoreKeys.REVISIONS, transaction) + entry.lsn().value());
     }
 
-    static void beforeImport(Layout layout, LogEntry entry, StateTransaction transaction) {
-        int level = layout.catalog().outboxes().isEmpty() ? VersionSupport.SERVICES : VersionSupport.OUTCOMES;
+    public static void beforeImport(Catalog catalog, LogEntry entry, StateTransaction transaction) {
+        int level = catalog.outboxes().isEmpty() ? VersionSupport.SERVICES : VersionSupport.OUTCOMES;
         if (transaction.featureLevel() >= level) {
             long clock = transaction.wallClockMillis(entry);
             if (clock < LATEST_CLOCK_MILLIS && clock * 1000 > of(entry, transaction)) {
@@ -35,7 +36,7 @@ final class Revisions {
     }
 
     /** Returns the revision for the events of a command that has this one. */
-    static long ofEvents(long revision, LogEntry entry, StateTransaction transaction) {
+    public static long ofEvents(long revision, LogEntry entry, StateTransaction transaction) {
         if (transaction.featureLevel() < VersionSupport.SERVICES) {
             return revision;
         }
@@ -44,7 +45,7 @@ final class Revisions {
         return clock < LATEST_CLOCK_MILLIS ? Math.max(rising, clock * 1000) : rising;
     }
 
-    static void emitted(long revision, StateTransaction transaction) {
+    public static void emitted(long revision, StateTransaction transaction) {
         if (transaction.featureLevel() >= VersionSupport.SERVICES) {
             transaction.put(
                     StoreKeys.LAST_EVENT, new TupleWriter().integer(revision).toBytes());
@@ -52,7 +53,7 @@ final class Revisions {
     }
 
     /** Lets the revisions of later entries continue after one that is not below this entry's. */
-    static void usedUpTo(long revision, LogEntry entry, StateTransaction transaction) {
+    public static void usedUpTo(long revision, LogEntry entry, StateTransaction transaction) {
         long offset = revision - entry.lsn().value();
         transaction.put(StoreKeys.REVISIONS, new TupleWriter().integer(offset).toBytes());
     }

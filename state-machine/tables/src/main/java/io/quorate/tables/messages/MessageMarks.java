@@ -1,8 +1,6 @@
-package io.quorate.tables;
+package io.quorate.tables.messages;
 
 import io.quorate.statemachine.app.StateTransaction;
-import io.quorate.tables.messages.LedgerKeys;
-import io.quorate.tables.messages.Marks;
 import io.quorate.tables.wire.Counts.Mark;
 import io.quorate.tables.wire.Counts.Peer;
 import io.quorate.tables.wire.Counts.Position;

@@ -1,12 +1,8 @@
-package io.quorate.tables;
+package io.quorate.tables.messages;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleWriter;
-import io.quorate.tables.messages.LedgerKeys;
-import io.quorate.tables.messages.Marks;
-import io.quorate.tables.messages.MessageLedger;
-import io.quorate.tables.messages.QueueHead;
 import io.quorate.tables.wire.Counts.Channel;
 import io.quorate.tables.wire.Counts.Peer;
 import io.quorate.tables.wire.Counts.Position;
@@ -31,7 +27,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A sender's account of what each receiver has confirmed, and the repair of a receiver that has gone back. */
-final class SenderChannels {
+public final class SenderChannels {
     /** The messages of one origin in the channel with some keys. */
     private record Flow(UUID origin, Bytes keys) {}
 
@@ -95,7 +91,7 @@ final class SenderChannels {
         return List.copyOf(sums.values());
     }
 
-    static Tally tallyOf(Message last, long count) {
+    public static Tally tallyOf(Message last, long count) {
         return new Tally(last.origin(), Position.of(last), RoutingKeys.ofRequest(last.request()), count);
     }
 

@@ -1,8 +1,7 @@
-package io.quorate.tables;
+package io.quorate.tables.messages;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.route.MessageSender;
-import io.quorate.tables.messages.QueueHead;
 import io.quorate.tables.wire.Counts.Load;
 import io.quorate.tables.wire.Messages.Id;
 import io.quorate.tables.wire.Messages.Limits;
@@ -16,12 +15,12 @@ import java.util.function.LongSupplier;
  * Adds the messages of one run of a handler to the queue, within its bounds. Each request has a bound of its own, so one that floods the
  * queue stops no other. The rules decide which commands are refused, so they are part of every apply function and must not change.
  */
-final class Sending {
+public final class Sending {
     private static final long MAX_MESSAGES_OF_COMMAND = 1_000_000;
     private static final long MAX_BYTES_OF_COMMAND = 2 * Load.MAX_BYTES;
 
     /** Why a message finds no room. */
-    enum Shortage {
+    public enum Shortage {
         /** Its receiver takes no messages. */
         STALLED,
         /** The sending request has too many pending ones. */
@@ -33,7 +32,7 @@ final class Sending {
     }
 
     /** A refusal to send. */
-    record Objection(Shortage shortage, String reason) {}
+    public record Objection(Shortage shortage, String reason) {}
 
     private final LogEntry entry;
     private final String sender;
@@ -47,7 +46,8 @@ final class Sending {
     private long bytes;
 
     /** @param sender the name of the request whose handler runs */
-    Sending(LogEntry entry, String sender, boolean ofMessage, LongSupplier revision, StateTransaction transaction) {
+    public Sending(
+            LogEntry entry, String sender, boolean ofMessage, LongSupplier revision, StateTransaction transaction) {
         this.entry = entry;
         this.sender = sender;
         this.ofMessage = ofMessage;
@@ -56,7 +56,7 @@ final class Sending {
     }
 
     /** Stores a message, unless it finds no room. */
-    Optional<Objection> send(String name, Bytes request) {
+    public Optional<Objection> send(String name, Bytes request) {
         if (loadBefore.isEmpty()) {
             head = QueueHead.of(transaction);
             loadBefore = Optional.of(head.map(queue -> queue.loadOf(sender)).orElse(new Load(sender, 0, 0)));
@@ -76,7 +76,7 @@ final class Sending {
     }
 
     /** Stores the queue's head once, after the handler has returned. */
-    void finish() {
+    public void finish() {
         if (messages > 0 && MessageQueue.isCounting(transaction)) {
             MessageQueue.store(transaction, head.orElseThrow());
         }

@@ -1,8 +1,10 @@
-package io.quorate.tables;
+package io.quorate.tables.migrations;
 
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.keys.MustHaltException;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
 import java.util.Objects;
@@ -17,23 +19,24 @@ import java.util.function.UnaryOperator;
  * @param rows the codec of that version, so that the result is the same in a shard that jumps over it
  * @param orders the table, and then the indexes that are read during the steps. The function must keep their fields
  */
-record Backfill<R extends Record>(int version, UnaryOperator<R> function, TupleCodec<R> rows, List<Order<R>> orders) {
+public record Backfill<R extends Record>(
+        int version, UnaryOperator<R> function, TupleCodec<R> rows, List<Order<R>> orders) {
     private static final Bytes STAMP = Bytes.wrap(new byte[] {(byte) 0xfe});
 
     /** A table or an index, as a message names it, and a row's key in it. */
-    record Order<R>(String name, Function<R, Bytes> key) {}
+    public record Order<R>(String name, Function<R, Bytes> key) {}
 
     /** Returns the stored form of a row that needs neither this function nor an earlier one. */
-    Bytes stamp(Bytes fields) {
+    public Bytes stamp(Bytes fields) {
         return new TupleWriter().raw(STAMP).integer(version()).raw(fields).toBytes();
     }
 
-    boolean isDue(Bytes stored) {
+    public boolean isDue(Bytes stored) {
         return !stored.startsWith(STAMP) || new TupleReader(StoreKeys.tail(stored, 1)).integer() < version();
     }
 
     /** Returns a stored row without its stamp. */
-    static Bytes fieldsOf(Bytes stored) {
+    public static Bytes fieldsOf(Bytes stored) {
         if (!stored.startsWith(STAMP)) {
             return stored;
         }
@@ -43,7 +46,7 @@ record Backfill<R extends Record>(int version, UnaryOperator<R> function, TupleC
     }
 
     /** A failure is not a refusal: that would become history, and no later build could then correct the function. */
-    Bytes apply(R row) {
+    public Bytes apply(R row) {
         List<Bytes> before = places(row);
         List<Bytes> after;
         Bytes fields;
