@@ -208,7 +208,7 @@ public final class LevelTenData implements WriteData.Content {
 
     /** A node writes this file while the metadata has no leader. Here the release's class writes it for a node that is down. */
     private static void leaveAnUnsentLoss() {
-        try (AdminConnector connector = new AdminConnector(Optional.empty(), new ThreadOwner())) {
+        try (AdminConnector connector = new AdminConnector(Optional.empty(), new ThreadOwner(), address -> Optional.empty())) {
             new LossReports(ROOT.resolve("n2"), connector, Optional::empty, List::of)
                     .record(new PossibleLoss(
                             "raft-0123456789ab",

@@ -98,11 +98,8 @@ class ApiMarksTest {
                     "io.quorate.statemachine.host.HostedShard shows io.quorate.statemachine.host.ShardShipping",
                     "standbys and archives are the node's own, which sends to them; marked internal there"),
             Map.entry(
-                    "io.quorate.statemachine.node.NodeConfig shows io.quorate.statemachine.ship.ShippingConfig",
-                    "left out by whoever embeds a node without standbys over HTTP or encrypted archives"),
-            Map.entry(
                     "io.quorate.statemachine.node.NodeBuilder shows io.quorate.statemachine.ship.ShippingConfig",
-                    "it sets every component of NodeConfig"),
+                    "it sets every setting of a node"),
             Map.entry(
                     "io.quorate.statemachine.node.QuorateNode shows io.quorate.statemachine.service.ShipService",
                     "for the HTTP server of the same process"));

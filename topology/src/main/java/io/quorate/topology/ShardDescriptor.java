@@ -53,33 +53,10 @@ public record ShardDescriptor(
         }
     }
 
-    /** A shard that Raft replicates. */
-    public ShardDescriptor(
-            ClusterId cluster,
-            ShardId shard,
-            Generation generation,
-            String application,
-            int applyVersion,
-            boolean standby,
-            List<Peer> peers) {
-        this(cluster, shard, generation, application, applyVersion, standby, peers, Consensus.RAFT);
-    }
-
-    /** A shard that begins by itself. */
-    public ShardDescriptor(
-            ClusterId cluster,
-            ShardId shard,
-            Generation generation,
-            String application,
-            int applyVersion,
-            List<Peer> peers) {
-        this(cluster, shard, generation, application, applyVersion, false, peers);
-    }
-
     /** One that begins by itself, with apply version 1. */
     public ShardDescriptor(
             ClusterId cluster, ShardId shard, Generation generation, String application, List<Peer> peers) {
-        this(cluster, shard, generation, application, 1, peers);
+        this(cluster, shard, generation, application, 1, false, peers, Consensus.RAFT);
     }
 
     /** The same shard with other peers. */

@@ -48,18 +48,6 @@ public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
             shards = List.copyOf(shards);
         }
 
-        @SuppressWarnings("checkstyle:ParameterNumber")
-        public Arguments(
-                String place,
-                int number,
-                UUID backup,
-                List<ShardId> shards,
-                boolean whole,
-                boolean files,
-                boolean independent) {
-            this(place, number, backup, shards, whole, files, independent, Optional.empty());
-        }
-
         private RestoreOptions options() {
             return copied.map(shard -> new RestoreOptions(
                             List.of(shard),

@@ -100,7 +100,7 @@ class StoredFormsTest {
                 {"place":"/b","id":"00000000-0000-0001-0000-000000000002"}""");
         assertStoredAs(new BackupProcedure.Claim(ID, 3), """
                 {"backup":"00000000-0000-0001-0000-000000000002","number":3}""");
-        assertStoredAs(new RestoreKind.Arguments("s3://b/p", 3, ID, List.of(ORDERS), true, true, false), """
+        assertStoredAs(new RestoreKind.Arguments("s3://b/p", 3, ID, List.of(ORDERS), true, true, false, Optional.empty()), """
                 {"place":"s3://b/p","number":3,"backup":"00000000-0000-0001-0000-000000000002","shards":["orders"],
                 "whole":true,"files":true,"independent":false}""");
         assertStoredAs(new BackupReport.Notes(List.of("a", "b"), List.of("b")), """

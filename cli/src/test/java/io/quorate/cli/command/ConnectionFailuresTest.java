@@ -11,6 +11,7 @@ import io.quorate.cli.tls.TestCertificates;
 import io.quorate.server.health.HealthCheck;
 import io.quorate.server.http.NodeHttpServer;
 import io.quorate.server.http.WalEndpoint;
+import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.metrics.MetricsPage;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.NodeId;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -148,10 +150,10 @@ class ConnectionFailuresTest {
 
     @Test
     void aPortForHttpIsTakenForWhatItIs() throws Exception {
-        HealthCheck health = new HealthCheck(new NodeId("n1"));
+        HealthCheck health = new HealthCheck(new NodeId("n1"), () -> CompletableFuture.completedFuture(Optional.empty()));
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try (NodeHttpServer http = BareHttp.start(
-                free, Optional.empty(), health, new MetricsPage(new MetricRegistry(), health), WalEndpoint.CLOSED)) {
+                free, Optional.empty(), health, new MetricsPage(new MetricRegistry(), health, MetricsLevel.FULL, Optional::empty, Optional.empty()), WalEndpoint.CLOSED)) {
             CommandRun run =
                     runAt("127.0.0.1:" + http.address().getPort(), "1h", List.of("kv", "put", "orders", "k", "v"));
             assertThat(run.status()).isEqualTo(ExitCode.UNAVAILABLE.status());

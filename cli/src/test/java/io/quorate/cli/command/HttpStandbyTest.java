@@ -169,7 +169,7 @@ class HttpStandbyTest {
                 assertLatenciesAreHistograms(page);
             }
 
-            ShipSeal seal = new ShipSeal(KEY, InstantSource.system());
+            ShipSeal seal = new ShipSeal(KEY, InstantSource.system(), List.of());
             ShippedEntries nothing = new ShippedEntries(LogHistory.of(new UUID(1, 2)), 0, List.of());
             byte[] request = new ShipRequest(
                             new ShardId("orders"),
@@ -195,9 +195,9 @@ class HttpStandbyTest {
             assertRefused(400, "malformed", new byte[] {1}, seal.seal(new byte[] {1}, token));
             byte[] oversized = new byte[(8 << 20) + 1];
             assertRefused(413, "more than", oversized, seal.seal(oversized, token));
-            ShipSeal late = new ShipSeal(KEY, () -> Instant.now().minusSeconds(3600));
+            ShipSeal late = new ShipSeal(KEY, () -> Instant.now().minusSeconds(3600), List.of());
             assertRefused(401, "more than 60 s apart", request, late.seal(request, token));
-            ShipSeal other = new ShipSeal(new byte[32], InstantSource.system());
+            ShipSeal other = new ShipSeal(new byte[32], InstantSource.system(), List.of());
             assertRefused(401, "signature does not match", request, other.seal(request, token));
 
             for (int i = 0; i < 30; i++) { // more than are taken at once

@@ -74,7 +74,7 @@ final class HttpPages {
 
     /** Sends a standby an empty batch of another log, which it refuses without any effect. */
     void addShipping(String address, String key, ShardId standby) throws IOException, InterruptedException {
-        ShipSeal seal = new ShipSeal(key.getBytes(StandardCharsets.US_ASCII), InstantSource.system());
+        ShipSeal seal = new ShipSeal(key.getBytes(StandardCharsets.US_ASCII), InstantSource.system(), List.of());
         ShippedEntries empty = new ShippedEntries(LogHistory.of(new UUID(1, 2)), 0, List.of());
         LogRecord batch = LogRecord.sessionless(EntryKind.SHIPPED, empty.encode(Compression.NONE));
         byte[] body = new ShipRequest(standby, 0, Lsn.ZERO, batch).encode().toArray();

@@ -10,6 +10,7 @@ import io.quorate.cli.tls.TestCertificates;
 import io.quorate.server.health.HealthCheck;
 import io.quorate.server.http.NodeHttpServer;
 import io.quorate.server.http.WalEndpoint;
+import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.metrics.MetricsPage;
 import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.host.HostedShard;
@@ -38,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -53,9 +55,9 @@ class NodeHttpServerTest {
     @TempDir
     private Path directory;
 
-    private final HealthCheck health = new HealthCheck(N1.node());
+    private final HealthCheck health = new HealthCheck(N1.node(), () -> CompletableFuture.completedFuture(Optional.empty()));
     private final MetricRegistry registry = new MetricRegistry();
-    private final MetricsPage metrics = new MetricsPage(registry, health);
+    private final MetricsPage metrics = new MetricsPage(registry, health, MetricsLevel.FULL, Optional::empty, Optional.empty());
     private NodeHttpServer server;
 
     private NodeHttpServer start(int port, Optional<TlsMaterial> tls) throws IOException {
@@ -219,7 +221,7 @@ class NodeHttpServerTest {
 
     @Test
     void neitherSlowStrangersNorAFewOtherShardsTakeTheRoomOfASender() throws Exception {
-        ShipSeal seal = new ShipSeal(new byte[32], InstantSource.system());
+        ShipSeal seal = new ShipSeal(new byte[32], InstantSource.system(), List.of());
         server = BareHttp.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Optional.empty(),

@@ -10,6 +10,7 @@ import io.quorate.server.health.HealthCheck;
 import io.quorate.server.http.HttpRoute;
 import io.quorate.server.http.NodeRoutes;
 import io.quorate.server.http.WalEndpoint;
+import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.metrics.MetricsPage;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.resource.HeapShares;
@@ -19,8 +20,10 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,8 +50,8 @@ final class OpenApiDocument {
 
     /** Returns all routes of a node's main port, by method and path as the document writes them. */
     static Map<String, HttpRoute> routes() {
-        HealthCheck health = new HealthCheck(new NodeId("n1"));
-        List<HttpRoute> own = NodeRoutes.of(health, new MetricsPage(new MetricRegistry(), health), WalEndpoint.CLOSED);
+        HealthCheck health = new HealthCheck(new NodeId("n1"), () -> CompletableFuture.completedFuture(Optional.empty()));
+        List<HttpRoute> own = NodeRoutes.of(health, new MetricsPage(new MetricRegistry(), health, MetricsLevel.FULL, Optional::empty, Optional.empty()), WalEndpoint.CLOSED);
         return Stream.concat(own.stream(), new ClusterApi(HeapShares.ofJvm()).routes().stream())
                 .collect(Collectors.toMap(
                         route -> route.method() + " " + route.path().replace("...", ""), route -> route));

@@ -34,7 +34,7 @@ public record FailoverPolicy(
         boolean rebalance) {
     /** The policy of a cluster in which none was set. Failover is disabled. */
     public static final FailoverPolicy DEFAULT =
-            new FailoverPolicy(false, false, Duration.ofMinutes(10), 0, true, List.of(), Set.of(), Set.of());
+            new FailoverPolicy(false, false, Duration.ofMinutes(10), 0, true, List.of(), Set.of(), Set.of(), false);
 
     private static final int MAX_ZONES = 16;
 
@@ -53,20 +53,6 @@ public record FailoverPolicy(
         preferredZones = preferredZones.stream().map(Zones::check).distinct().toList();
         spares = Collections.unmodifiableSet(new TreeSet<>(spares));
         maintenance = Collections.unmodifiableSet(new TreeSet<>(maintenance));
-    }
-
-    /** Creates a policy that does not rebalance replicas. */
-    @SuppressWarnings("checkstyle:ParameterNumber") // This constructor is released.
-    public FailoverPolicy(
-            boolean enabled,
-            boolean paused,
-            Duration replaceAfter,
-            int maxFailed,
-            boolean balanceLeaders,
-            List<String> preferredZones,
-            Set<NodeId> spares,
-            Set<NodeId> maintenance) {
-        this(enabled, paused, replaceAfter, maxFailed, balanceLeaders, preferredZones, spares, maintenance, false);
     }
 
     public FailoverPolicy withRebalance(boolean on) {

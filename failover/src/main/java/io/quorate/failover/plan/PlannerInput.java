@@ -13,8 +13,4 @@ public record PlannerInput(
         ClusterInventory cluster,
         HealthReport health,
         boolean shortOfCpu) {
-    /** Creates the input of a node with spare CPU. */
-    public PlannerInput(FailoverPolicy policy, FailoverLedger ledger, ClusterInventory cluster, HealthReport health) {
-        this(policy, ledger, cluster, health, false);
-    }
 }

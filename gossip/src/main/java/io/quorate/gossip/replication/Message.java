@@ -26,16 +26,6 @@ public sealed interface Message {
             VersionVector accepted,
             VersionVector awaited)
             implements Message {
-        /** Creates the status of a replica that awaits no removed one. */
-        public Status(
-                long version,
-                boolean joined,
-                VersionVector floor,
-                VersionVector applied,
-                VersionVector durable,
-                VersionVector accepted) {
-            this(version, joined, floor, applied, durable, accepted, VersionVector.EMPTY);
-        }
     }
 
     /** New batches of the sender, which are on its disk. */

@@ -39,7 +39,7 @@ class GossipReplicaTest {
     @BeforeEach
     void hearThePeer() {
         VersionVector none = VersionVector.EMPTY;
-        replica.receive(B, List.of(new Message.Status(0, true, none, none, none, none)));
+        replica.receive(B, List.of(new Message.Status(0, true, none, none, none, none, VersionVector.EMPTY)));
         replica.beginWriting(() -> 0);
     }
 
@@ -73,7 +73,7 @@ class GossipReplicaTest {
     void aSmallShareOfTheHeapAllowsOneRangeAtATimeWhateverTheReplicaWrites() {
         VersionVector none = VersionVector.EMPTY;
         VersionVector ahead = VersionVector.of(new Dot(B, 9));
-        replica.receive(B, List.of(new Message.Status(0, true, none, ahead, ahead, ahead)));
+        replica.receive(B, List.of(new Message.Status(0, true, none, ahead, ahead, ahead, VersionVector.EMPTY)));
         replica.tick(0);
         replica.tick(100);
         assertThat(pulls(replica.takeActions())).isTrue();

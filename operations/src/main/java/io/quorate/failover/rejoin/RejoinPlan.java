@@ -33,11 +33,6 @@ public record RejoinPlan(
         advice = List.copyOf(advice);
     }
 
-    /** A plan without a kept copy. */
-    RejoinPlan(ShardDescriptor former, int voters, List<Vacancy> vacancies, RejoinReport saved, List<String> advice) {
-        this(former, voters, vacancies, saved, advice, Optional.empty());
-    }
-
     RejoinPlan keeping(String copy) {
         return new RejoinPlan(former, voters, vacancies, saved, advice, Optional.of(copy));
     }

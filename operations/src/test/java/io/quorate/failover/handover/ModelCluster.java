@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
@@ -87,7 +88,7 @@ final class ModelCluster {
             shards.put(
                     name,
                     new ModelShard(
-                            new ShardDescriptor(id, name, new Generation(generation), "kv", 1, standby, voters),
+                            new ShardDescriptor(id, name, new Generation(generation), "kv", 1, standby, voters, Consensus.RAFT),
                             hasTickets));
         }
         return shards.get(name);

@@ -30,11 +30,6 @@ public final class HealthCheck {
     private volatile Optional<Watched> watched = Optional.empty();
     private volatile boolean draining;
 
-    /** Of a node that is starting. */
-    public HealthCheck(NodeId node) {
-        this(node, () -> CompletableFuture.completedFuture(Optional.empty()));
-    }
-
     /** @param survey asks the other nodes without blocking; its result is empty if they cannot be asked */
     public HealthCheck(NodeId node, Supplier<CompletableFuture<Optional<ClusterStatus>>> survey) {
         this.node = Objects.requireNonNull(node, "node");

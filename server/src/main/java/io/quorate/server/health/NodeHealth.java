@@ -38,16 +38,6 @@ public record NodeHealth(
         Objects.requireNonNull(problem, "problem");
     }
 
-    /** Of a node that is not out of service. */
-    public NodeHealth(
-            NodeId node,
-            Optional<PeerId> peer,
-            NodePhase phase,
-            List<ShardHealth> shards,
-            Map<String, String> unreadable) {
-        this(node, peer, phase, shards, unreadable, Optional.empty());
-    }
-
     /** Whether nobody has to do anything. */
     public boolean healthy() {
         return problem.isEmpty() && unreadable.isEmpty() && shards.stream().allMatch(ShardHealth::healthy);

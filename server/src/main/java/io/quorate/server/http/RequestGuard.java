@@ -34,10 +34,6 @@ final class RequestGuard {
     private final Supplier<AccessControl> access;
     private final Set<String> furtherHosts;
 
-    RequestGuard(InetSocketAddress listen, Optional<TlsMaterial> tls, Supplier<AccessControl> access) {
-        this(listen, tls, access, Set.of());
-    }
-
     /** @param furtherHosts the names of proxies, in lower case */
     RequestGuard(
             InetSocketAddress listen,

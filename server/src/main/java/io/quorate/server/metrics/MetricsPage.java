@@ -52,10 +52,6 @@ public final class MetricsPage {
     private final Supplier<Optional<List<ClusterFinding>>> findings;
     private final Optional<UsageMetrics> usage;
 
-    public MetricsPage(MetricRegistry own, HealthCheck health) {
-        this(own, health, MetricsLevel.FULL, Optional::empty, Optional.empty());
-    }
-
     public MetricsPage(
             MetricRegistry own,
             HealthCheck health,

@@ -75,7 +75,7 @@ class TopologyAssemblyTest {
     void aDeposedLeaderIsNotShownAsLeaderAndItsLagCountsFromTheNewOne() {
         replica(1, 1, 4).put("appliedIndex", 8990).put("committedIndex", 8990);
         replica(2, 2, 5);
-        silent.add(new Census.Silent("n3:1", "connection refused", false, Optional.empty()));
+        silent.add(new Census.Silent("n3:1", "connection refused", false, Optional.empty(), false, false));
 
         TopologyView topology = topology();
         assertThat(topology.metadataLeader()).isEqualTo("n2");

@@ -137,14 +137,14 @@ class ShardHealthTest {
     void aNodeIsReadyOnlyWhileItServesAndAllShardsAre() {
         ShardHealth good = judge(status(Optional.of(N2), 5, 5, BOTH, Optional.empty()));
         ShardHealth bad = judge(status(Optional.empty(), 5, 5, BOTH, Optional.empty()));
-        assertThat(new NodeHealth(N1.node(), Optional.of(N1), NodePhase.SERVING, List.of(good), Map.of()).ready())
+        assertThat(new NodeHealth(N1.node(), Optional.of(N1), NodePhase.SERVING, List.of(good), Map.of(), Optional.empty()).ready())
                 .isTrue();
-        assertThat(new NodeHealth(N1.node(), Optional.of(N1), NodePhase.SERVING, List.of(good, bad), Map.of()).ready())
+        assertThat(new NodeHealth(N1.node(), Optional.of(N1), NodePhase.SERVING, List.of(good, bad), Map.of(), Optional.empty()).ready())
                 .isFalse();
-        assertThat(new NodeHealth(N1.node(), Optional.of(N1), NodePhase.DRAINING, List.of(good), Map.of()).ready())
+        assertThat(new NodeHealth(N1.node(), Optional.of(N1), NodePhase.DRAINING, List.of(good), Map.of(), Optional.empty()).ready())
                 .isFalse();
         NodeHealth unreadable =
-                new NodeHealth(N1.node(), Optional.of(N1), NodePhase.SERVING, List.of(good), Map.of("t", "closed"));
+                new NodeHealth(N1.node(), Optional.of(N1), NodePhase.SERVING, List.of(good), Map.of("t", "closed"), Optional.empty());
         assertThat(unreadable.ready()).isFalse();
         assertThat(unreadable.healthy()).isFalse();
         assertThat(unreadable.toJson()).contains("\"shard\":\"t\"", "\"problems\":[\"closed\"]");

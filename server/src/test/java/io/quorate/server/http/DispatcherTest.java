@@ -52,7 +52,7 @@ class DispatcherTest {
         server = NodeHttpServer.start(
                 LOOPBACK,
                 Optional.empty(),
-                new RequestGuard(configured, Optional.empty(), () -> access),
+                new RequestGuard(configured, Optional.empty(), () -> access, Set.of()),
                 routes,
                 new MetricRegistry(),
                 HeapShares.ofJvm());
@@ -166,7 +166,7 @@ class DispatcherTest {
         server = NodeHttpServer.start(
                 LOOPBACK,
                 Optional.empty(),
-                new RequestGuard(LOOPBACK, Optional.empty(), access::get),
+                new RequestGuard(LOOPBACK, Optional.empty(), access::get, Set.of()),
                 List.of(route),
                 new MetricRegistry(),
                 HeapShares.ofJvm());

@@ -18,6 +18,7 @@ import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -226,7 +227,7 @@ class IdempotentApplyTest {
 
     private static void checkApplier(Reference expected, List<Step> steps, StateStoreFactory stores, Path directory) {
         try (StoreLife life = new StoreLife(stores, directory)) {
-            StoreEntryApplier applier = new StoreEntryApplier(life.store(), new KvApplication(), LIMITS);
+            StoreEntryApplier applier = new StoreEntryApplier(life.store(), new KvApplication(), LIMITS, LogVersions.FIRST);
             for (Step step : steps) {
                 switch (step.what()) {
                     case APPLY -> deliver(applier, expected, 0, step.size());
@@ -236,7 +237,7 @@ class IdempotentApplyTest {
                     case FINISH_CHECKPOINT -> life.finishCheckpoint();
                     case CRASH -> {
                         life.crash();
-                        applier = new StoreEntryApplier(life.store(), new KvApplication(), LIMITS);
+                        applier = new StoreEntryApplier(life.store(), new KvApplication(), LIMITS, LogVersions.FIRST);
                     }
                 }
             }

@@ -218,9 +218,7 @@ class FailedStartTest {
                 stores,
                 config.applications(),
                 config.raft(),
-                config.checkpointInterval(),
-                config.checkpointBytes(),
-                config.diskReserveBytes(),
+                config.disk(),
                 config.tls(),
                 config.chunks(),
                 config.wallClock());

@@ -8,6 +8,7 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.replica.StoredWallClock;
+import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardDescriptor;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -84,7 +86,7 @@ class IdleTimeClusterTest {
         shard = cluster.found(nodes, "s1", "dating");
         peers = new GrpcPeerCalls(cluster.id(), PATIENCE, address -> NettyChannelBuilder.forTarget(address)
                 .usePlaintext()
-                .build());
+                .build(), new AddressBook(), Optional.empty());
         cluster.onLeader(shard, leader -> leader.raiseVersions(new LogVersions(VersionSupport.OWNERSHIP, 1), PATIENCE));
     }
 

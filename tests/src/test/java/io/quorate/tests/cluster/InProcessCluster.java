@@ -19,6 +19,7 @@ import io.quorate.statemachine.service.ServedNode;
 import io.quorate.statemachine.service.ShardLocator;
 import io.quorate.statemachine.service.ShipService;
 import io.quorate.statemachine.service.StreamLimits;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
@@ -30,6 +31,7 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.LogStatus;
+import io.quorate.wal.resource.HeapShares;
 import io.quorate.wal.stripe.chunk.NodeChunks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -96,8 +98,7 @@ public final class InProcessCluster implements AutoCloseable {
 
     /** The same for a shard that is to follow another one. */
     public ShardDescriptor foundStandby(int nodes, String shard, String application) {
-        return openEverywhere(new ShardDescriptor(
-                cluster, new ShardId(shard), Generation.FIRST, application, 1, true, startAll(nodes)));
+        return openEverywhere(new ShardDescriptor(cluster, new ShardId(shard), Generation.FIRST, application, 1, true, startAll(nodes), Consensus.RAFT));
     }
 
     /** Bootstraps a shard on the first nodes of those that {@link #startAll} started, so that tests can share a cluster. */
@@ -167,7 +168,7 @@ public final class InProcessCluster implements AutoCloseable {
         RatisSettings patient = config.raft().withElectionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(2));
         try {
             RatisShardHost host =
-                    new RatisShardHost(tuning.apply(config.withRaft(patient)), shards -> services(node, shards));
+                    new RatisShardHost(tuning.apply(config.withRaft(patient)), shards -> services(node, shards), Optional.empty(), Periods.REAL, HeapShares.ofJvm());
             running.put(node, host);
             return host;
         } catch (IOException e) {
@@ -180,7 +181,7 @@ public final class InProcessCluster implements AutoCloseable {
         ClientService clients = new ClientService(self, shards, ShardLocator.neighbours(shards), StreamLimits.DEFAULT);
         QuorateServices services = new QuorateServices(
                 clients,
-                new ShipService(shards, shards.preloads()::take),
+                new ShipService(shards, StreamLimits.DEFAULT, shards.preloads()::take, shard -> List.of(), Optional.empty(), (standby, record) -> Optional.empty()),
                 new ChunkService(self, new NodeChunks(directory(node).resolve("chunks"), 0)),
                 (operation, json, principal) -> CompletableFuture.failedFuture(
                         new AdminException("UNKNOWN_OPERATION", "no operators here: " + operation)));

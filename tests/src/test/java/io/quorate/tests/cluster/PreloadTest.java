@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.shard.lifecycle.PreloadTable;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -55,7 +56,7 @@ class PreloadTest {
     private ShardDescriptor startAll(String... nodes) {
         List<Peer> members = Stream.of(nodes).map(cluster::define).toList();
         Stream.of(nodes).forEach(cluster::start);
-        return new ShardDescriptor(cluster.id(), SHARD, Generation.FIRST, Ledger.NAME, 1, true, members)
+        return new ShardDescriptor(cluster.id(), SHARD, Generation.FIRST, Ledger.NAME, 1, true, members, Consensus.RAFT)
                 .withConsensus(Partition.engine());
     }
 

@@ -7,6 +7,7 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.raft.RatisSettings;
+import io.quorate.statemachine.shard.lifecycle.DiskSettings;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
@@ -124,9 +125,7 @@ class PurgeOrderTest {
                 (live, checkpoint) -> new LateStore(config.stores().open(live, checkpoint), this::untilDurable),
                 config.applications(),
                 small,
-                Duration.ofDays(1),
-                1L << 40,
-                0,
+                new DiskSettings(Duration.ofDays(1), 1L << 40, 0),
                 config.tls(),
                 config.chunks(),
                 config.wallClock());

@@ -80,9 +80,7 @@ final class StripedCluster implements AutoCloseable {
                 config.stores(),
                 config.applications(),
                 SmallSegments.keeping(10, 1 << 20),
-                config.checkpointInterval(),
-                config.checkpointBytes(),
-                config.diskReserveBytes(),
+                config.disk(),
                 config.tls(),
                 chunks,
                 config.wallClock());
@@ -144,7 +142,7 @@ final class StripedCluster implements AutoCloseable {
         pass(minutes);
         for (HostedShard member : members()) {
             StripeKeeper keeper = keepers.computeIfAbsent(
-                    member, own -> new StripeKeeper(new Watched(), () -> List.of(own), () -> {}, nanos::get, threads));
+                    member, own -> new StripeKeeper(new Watched(), () -> List.of(own), () -> List.of(own), () -> {}, loss -> {}, nanos::get, threads));
             keeper.keep();
             keeper.check();
         }

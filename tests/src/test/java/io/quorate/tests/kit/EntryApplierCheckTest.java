@@ -15,6 +15,7 @@ import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.EntryApplier;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -118,7 +119,7 @@ class EntryApplierCheckTest {
     private record Applier(StateStore store, StoreEntryApplier applier) implements EntryApplier {
         static Applier open(MemoryStateStores stores, Path directory, Optional<StateStore> survivor) {
             StateStore store = survivor.orElseGet(() -> stores.open(directory, Optional.empty()));
-            return new Applier(store, new StoreEntryApplier(store, new KvApplication(), SessionLimits.FEATURE_LEVEL_1));
+            return new Applier(store, new StoreEntryApplier(store, new KvApplication(), SessionLimits.FEATURE_LEVEL_1, LogVersions.FIRST));
         }
 
         String digest() {

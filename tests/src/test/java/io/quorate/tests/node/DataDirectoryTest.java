@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.net.LoopbackPorts;
-import io.quorate.statemachine.node.NodeConfig;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.store.StateStoreFactory;
-import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +24,7 @@ class DataDirectoryTest {
 
     private QuorateNode start(String name, Path data) throws IOException {
         int port = LoopbackPorts.pick(1).get(0);
-        return new QuorateNode(NodeConfig.lan(new NodeId(name), "127.0.0.1:" + port, data, stores));
+        return QuorateNode.builder(name, "127.0.0.1:" + port, data).stores(stores).start();
     }
 
     @Test

@@ -67,11 +67,6 @@ public final class BatchSequencer {
     /** Invariant: never goes back. */
     private long clusterTimeMillis;
 
-    /** For a log whose versions never change. */
-    public BatchSequencer(WriterSessions sessions, Lsn applied, long clusterTimeMillis) {
-        this(sessions, AgreedVersions.first(), applied, clusterTimeMillis);
-    }
-
     /** For a log without slots and striped objects. */
     public BatchSequencer(WriterSessions sessions, AgreedVersions versions, Lsn applied, long clusterTimeMillis) {
         this(

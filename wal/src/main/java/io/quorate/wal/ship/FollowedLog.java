@@ -129,34 +129,9 @@ public final class FollowedLog {
             boolean succeeded,
             ShardGuard guard,
             long cancellations) {
-        @SuppressWarnings("checkstyle:ParameterNumber")
-        public Standing(
-                boolean standby,
-                boolean copying,
-                LogHistory history,
-                Optional<Lsn> fork,
-                long epoch,
-                boolean diverged,
-                boolean succeeded,
-                ShardGuard guard) {
-            this(standby, copying, history, fork, epoch, diverged, succeeded, guard, 0);
-        }
-
-        /** Of a shard without a guard. */
-        public Standing(
-                boolean standby,
-                boolean copying,
-                LogHistory history,
-                Optional<Lsn> fork,
-                long epoch,
-                boolean diverged,
-                boolean succeeded) {
-            this(standby, copying, history, fork, epoch, diverged, succeeded, ShardGuard.ABSENT);
-        }
-
         /** Of a log that has followed no entry. */
         public Standing(boolean standby, boolean copying, LogHistory history, Optional<Lsn> fork) {
-            this(standby, copying, history, fork, 0, false, false);
+            this(standby, copying, history, fork, 0, false, false, ShardGuard.ABSENT, 0);
         }
 
         /** Returns the only ticket that can demote it now. */

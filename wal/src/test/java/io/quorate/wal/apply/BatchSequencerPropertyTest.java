@@ -73,7 +73,7 @@ class BatchSequencerPropertyTest {
     void aReplicaFedWithEntriesNeverAppliesARetry(@ForAll("steps") List<Scenario.Step> steps) {
         NaiveReplica model = new NaiveReplica(Scenario.LIMITS);
         WriterSessions sessions = new WriterSessions(Scenario.LIMITS);
-        BatchSequencer standby = new BatchSequencer(sessions, Lsn.ZERO, 0);
+        BatchSequencer standby = new BatchSequencer(sessions, AgreedVersions.first(), Lsn.ZERO, 0);
         Map<LogRecord, Committed> answers = new LinkedHashMap<>();
         for (Scenario.Step step : steps) {
             EntryBatch batch = step.resolve(model.opened, model.now);

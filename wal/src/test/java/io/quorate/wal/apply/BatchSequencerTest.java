@@ -27,7 +27,7 @@ class BatchSequencerTest {
     private static final SessionLimits LIMITS = new SessionLimits(2, 3, 1_000, 10_000, 100);
 
     private final WriterSessions sessions = new WriterSessions(LIMITS);
-    private final BatchSequencer sequencer = new BatchSequencer(sessions, Lsn.ZERO, 0);
+    private final BatchSequencer sequencer = new BatchSequencer(sessions, AgreedVersions.first(), Lsn.ZERO, 0);
     private final List<LogEntry> applied = new ArrayList<>();
 
     private List<AppendOutcome> apply(long time, LogRecord... records) {
@@ -118,7 +118,7 @@ class BatchSequencerTest {
     @Test
     void boundsWhatAllSessionsHoldTogether() {
         SessionLimits tight = new SessionLimits(2, 100, 1_000, 2 * WriterSession.RUN_BYTES, 100);
-        BatchSequencer small = new BatchSequencer(new WriterSessions(tight), Lsn.ZERO, 0);
+        BatchSequencer small = new BatchSequencer(new WriterSessions(tight), AgreedVersions.first(), Lsn.ZERO, 0);
         EntryBatch batch = new EntryBatch(
                 new ClusterId(new UUID(1, 2)),
                 Generation.FIRST,

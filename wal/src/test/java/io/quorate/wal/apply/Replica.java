@@ -45,7 +45,7 @@ final class Replica {
     /** Goes on from what was committed last, as after a crash. */
     void reopen() {
         sessions = new WriterSessions(limits);
-        sequencer = new BatchSequencer(sessions, new Lsn(storedLsn), storedTime);
+        sequencer = new BatchSequencer(sessions, AgreedVersions.first(), new Lsn(storedLsn), storedTime);
         stored.forEach(sessions::load);
     }
 

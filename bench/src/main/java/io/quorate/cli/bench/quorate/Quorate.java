@@ -24,11 +24,7 @@ public final class Quorate implements SystemUnderTest {
 
     /** With Raft. */
     public Quorate(QuorateSetup setup) {
-        this(setup, Consensus.RAFT);
-    }
-
-    public Quorate(QuorateSetup setup, Consensus consensus) {
-        this(setup, consensus, LocalDeployment.DEFAULT, Optional.empty());
+        this(setup, Consensus.RAFT, LocalDeployment.DEFAULT, Optional.empty());
     }
 
     public Quorate(QuorateSetup setup, Consensus consensus, Deployment deployment, Optional<GeneratedLoad> load) {

@@ -65,17 +65,6 @@ public sealed interface ClientRequest {
             List<LogRecord> records,
             boolean ordered)
             implements ClientRequest {
-        /** Appends that do not depend on each other. */
-        public AppendGroup(
-                long firstId,
-                ShardId shard,
-                Optional<UUID> life,
-                WriteConcern concern,
-                int timeoutMillis,
-                List<LogRecord> records) {
-            this(firstId, shard, life, concern, timeoutMillis, records, false);
-        }
-
         public AppendGroup {
             checkGroup(firstId, timeoutMillis, records.size());
             Objects.requireNonNull(shard, "shard");
@@ -102,12 +91,6 @@ public sealed interface ClientRequest {
             List<Bytes> queries,
             Optional<UUID> life)
             implements ClientRequest {
-        /** Queries to whichever shard has the name. */
-        public QueryGroup(
-                long firstId, ShardId shard, ReadConsistency consistency, int timeoutMillis, List<Bytes> queries) {
-            this(firstId, shard, consistency, timeoutMillis, queries, Optional.empty());
-        }
-
         public QueryGroup {
             checkGroup(firstId, timeoutMillis, queries.size());
             Objects.requireNonNull(shard, "shard");

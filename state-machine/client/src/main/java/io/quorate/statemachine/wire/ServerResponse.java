@@ -48,10 +48,6 @@ public sealed interface ServerResponse {
     /** Appends that were committed with equal results at consecutive LSNs. */
     record CommittedRun(long firstId, int count, Lsn firstLsn, ApplyResult result, long revisionOffset)
             implements ServerResponse {
-        public CommittedRun(long firstId, int count, Lsn firstLsn, ApplyResult result) {
-            this(firstId, count, firstLsn, result, 0);
-        }
-
         public CommittedRun {
             checkRun(firstId, count);
             Objects.requireNonNull(result, "result");
@@ -64,10 +60,6 @@ public sealed interface ServerResponse {
     /** An append that was committed, but whose concern was not met in time by the voters named. */
     record CommittedShort(long id, Lsn lsn, ApplyResult result, Set<String> missing, long revisionOffset)
             implements ServerResponse {
-        public CommittedShort(long id, Lsn lsn, ApplyResult result, Set<String> missing) {
-            this(id, lsn, result, missing, 0);
-        }
-
         public CommittedShort {
             checkRun(id, 1);
             Objects.requireNonNull(result, "result");
@@ -94,10 +86,6 @@ public sealed interface ServerResponse {
             Optional<LeaderHint> hint,
             Optional<ShardId> owner)
             implements ServerResponse {
-        public RejectedRun(long firstId, int count, RejectReason reason, String message, Optional<LeaderHint> hint) {
-            this(firstId, count, reason, message, hint, Optional.empty());
-        }
-
         public RejectedRun {
             checkRun(firstId, count);
             Objects.requireNonNull(reason, "reason");
@@ -124,10 +112,6 @@ public sealed interface ServerResponse {
 
     /** Answers to queries with consecutive ids, from states that had reached an LSN. */
     record ResultRun(long firstId, Lsn applied, List<Bytes> values, long revisionOffset) implements ServerResponse {
-        public ResultRun(long firstId, Lsn applied, List<Bytes> values) {
-            this(firstId, applied, values, 0);
-        }
-
         public ResultRun {
             checkRun(firstId, values.size());
             Objects.requireNonNull(applied, "applied");

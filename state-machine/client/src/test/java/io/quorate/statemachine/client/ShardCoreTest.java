@@ -17,6 +17,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
+import io.quorate.wal.apply.AgreedVersions;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.apply.WriterSessions;
@@ -186,7 +187,7 @@ class ShardCoreTest {
     void anOrderedAppendThatAFullSessionRefusedIsNotOvertaken() {
         core = new ShardCore("orders", List.of(A, B), SETTINGS.withOrdered(true), new SplittableRandom(1));
         BatchSequencer log =
-                new BatchSequencer(new WriterSessions(new SessionLimits(1, 2, 1 << 20, 1 << 20, 60_000)), Lsn.ZERO, 0);
+                new BatchSequencer(new WriterSessions(new SessionLimits(1, 2, 1 << 20, 1 << 20, 60_000)), AgreedVersions.first(), Lsn.ZERO, 0);
         List<String> applied = new ArrayList<>();
         Runnable roundTrip = () -> {
             List<Append> sent = ready(A);

@@ -3,6 +3,7 @@ package io.quorate.statemachine.client;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.apply.AgreedVersions;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.apply.WriterSessions;
@@ -25,7 +26,7 @@ final class SharedLog {
     static final ClusterId CLUSTER = ClusterId.parse("00000000-0000-0000-0000-00000000c1c1");
 
     private final WriterSessions sessions = new WriterSessions(SessionLimits.FEATURE_LEVEL_1);
-    private final BatchSequencer sequencer = new BatchSequencer(sessions, Lsn.ZERO, 0);
+    private final BatchSequencer sequencer = new BatchSequencer(sessions, AgreedVersions.first(), Lsn.ZERO, 0);
     private final List<Bytes> applied = new ArrayList<>();
     private Optional<PeerId> leader = Optional.empty();
     private long epoch = 1;

@@ -127,20 +127,14 @@ class WireCodecTest {
     @Test
     void aThousandAppendsOfOneGroupCostTheirRecordsAndOneHeader() {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.wrap(new byte[256]));
-        WireMessage message = RequestCodec.encode(List.of(new ClientRequest.AppendGroup(
-                1,
-                new ShardId("orders"),
-                Optional.empty(),
-                WriteConcern.MAJORITY,
-                1000,
-                Collections.nCopies(1000, record))));
+        WireMessage message = RequestCodec.encode(List.of(new ClientRequest.AppendGroup(1, new ShardId("orders"), Optional.empty(), WriteConcern.MAJORITY, 1000, Collections.nCopies(1000, record), false)));
         assertThat(message.length()).isLessThan(1000 * record.length() + 100);
     }
 
     @Test
     void aThousandAnswersOfOneRunCostOneFrame() {
         WireMessage message =
-                ResponseCodec.encode(List.of(new ServerResponse.CommittedRun(1, 1000, new Lsn(7), ApplyResult.OK)));
+                ResponseCodec.encode(List.of(new ServerResponse.CommittedRun(1, 1000, new Lsn(7), ApplyResult.OK, 0)));
         assertThat(message.length()).isLessThan(64);
     }
 

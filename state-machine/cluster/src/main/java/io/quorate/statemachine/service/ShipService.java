@@ -52,38 +52,6 @@ public final class ShipService implements BindableService {
         LogHistory lastPromotion(ShardId shard);
     }
 
-    /** @param preloads take what is for a shard that is not founded yet; empty if there is no such shard */
-    public ShipService(ShardDirectory shards, Function<ShipRequest, Optional<ShipAnswer>> preloads) {
-        this(shards, preloads, shard -> List.of());
-    }
-
-    /** Creates a service with the default limits. */
-    public ShipService(
-            ShardDirectory shards,
-            Function<ShipRequest, Optional<ShipAnswer>> preloads,
-            Function<ShardId, List<String>> members) {
-        this(shards, StreamLimits.DEFAULT, preloads, members);
-    }
-
-    /** @param members returns the addresses of a shard's members, so that a primary finds a standby that has moved to other nodes */
-    public ShipService(
-            ShardDirectory shards,
-            StreamLimits limits,
-            Function<ShipRequest, Optional<ShipAnswer>> preloads,
-            Function<ShardId, List<String>> members) {
-        this(shards, limits, preloads, members, Optional.empty());
-    }
-
-    /** @param notes if empty, notes are refused */
-    public ShipService(
-            ShardDirectory shards,
-            StreamLimits limits,
-            Function<ShipRequest, Optional<ShipAnswer>> preloads,
-            Function<ShardId, List<String>> members,
-            Optional<Notes> notes) {
-        this(shards, limits, preloads, members, notes, (standby, record) -> Optional.empty());
-    }
-
     /** @param admission returns why a standby must not take a record. It may block */
     public ShipService(
             ShardDirectory shards,

@@ -80,11 +80,6 @@ public final class ShipSeal {
 
     private long forgottenMillis = -1;
 
-    /** @throws IllegalArgumentException if the key has fewer than {@value #LEAST_KEY_BYTES} bytes */
-    public ShipSeal(byte[] key, InstantSource clock) {
-        this(key, clock, List.of());
-    }
-
     /** @param ownAddresses those for which a request must be signed, so that one for another receiver is refused; empty for any */
     public ShipSeal(byte[] key, InstantSource clock, List<String> ownAddresses) {
         if (key.length < LEAST_KEY_BYTES) {

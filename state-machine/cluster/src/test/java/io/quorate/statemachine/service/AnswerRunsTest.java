@@ -33,9 +33,9 @@ class AnswerRunsTest {
     void resultsOfConsecutiveIdsFromOneStateShareARun() {
         assertThat(AnswerRuns.fold(List.of(found(1, 7), found(2, 7), found(4, 7), found(5, 8))))
                 .containsExactly(
-                        new ResultRun(1, new Lsn(7), List.of(Bytes.utf8("v1"), Bytes.utf8("v2"))),
-                        new ResultRun(4, new Lsn(7), List.of(Bytes.utf8("v4"))),
-                        new ResultRun(5, new Lsn(8), List.of(Bytes.utf8("v5"))));
+                        new ResultRun(1, new Lsn(7), List.of(Bytes.utf8("v1"), Bytes.utf8("v2")), 0),
+                        new ResultRun(4, new Lsn(7), List.of(Bytes.utf8("v4")), 0),
+                        new ResultRun(5, new Lsn(8), List.of(Bytes.utf8("v5")), 0));
     }
 
     @Test
@@ -56,7 +56,7 @@ class AnswerRunsTest {
         assertThat(AnswerRuns.fold(
                         answers.stream().map(EarlierClients::readable).toList()))
                 .allMatch(response -> response.revisionOffset() == 0)
-                .endsWith(new RejectedRun(5, 1, RejectReason.WRONG_IDENTITY, "elsewhere", Optional.empty()));
+                .endsWith(new RejectedRun(5, 1, RejectReason.WRONG_IDENTITY, "elsewhere", Optional.empty(), Optional.empty()));
     }
 
     @Test
@@ -79,9 +79,9 @@ class AnswerRunsTest {
                 refused(4, RejectReason.INVALID, "fuller")));
         assertThat(responses)
                 .containsExactly(
-                        new RejectedRun(1, 2, RejectReason.QUEUE_FULL, "full", Optional.empty()),
-                        new RejectedRun(3, 1, RejectReason.QUEUE_FULL, "fuller", Optional.empty()),
-                        new RejectedRun(4, 1, RejectReason.INVALID, "fuller", Optional.empty()));
+                        new RejectedRun(1, 2, RejectReason.QUEUE_FULL, "full", Optional.empty(), Optional.empty()),
+                        new RejectedRun(3, 1, RejectReason.QUEUE_FULL, "fuller", Optional.empty(), Optional.empty()),
+                        new RejectedRun(4, 1, RejectReason.INVALID, "fuller", Optional.empty(), Optional.empty()));
     }
 
     @Test
@@ -94,6 +94,6 @@ class AnswerRunsTest {
         ServerResponse pong = new ServerResponse.Pong(2);
         ServerResponse other = new IndeterminateRun(9, 1, "unknown");
         assertThat(AnswerRuns.fold(List.of(found(1, 7), new Answer.Ready(2, 0, pong), new Answer.Ready(9, 0, other))))
-                .containsExactly(new ResultRun(1, new Lsn(7), List.of(Bytes.utf8("v1"))), pong, other);
+                .containsExactly(new ResultRun(1, new Lsn(7), List.of(Bytes.utf8("v1")), 0), pong, other);
     }
 }

@@ -32,7 +32,7 @@ class HttpStandbyLinkTest {
             new ShipAnswer(Optional.empty(), "", "", new Lsn(7), 1, false, LogHistory.NONE);
     private static final byte[] BODY = TAKEN.encode().toArray();
 
-    private final ShipSeal seal = new ShipSeal(new byte[32], InstantSource.system());
+    private final ShipSeal seal = new ShipSeal(new byte[32], InstantSource.system(), List.of());
     private volatile String address = "";
 
     private ShipAnswer ask(UnaryOperator<String> signatureByNonce) throws IOException {
@@ -91,7 +91,7 @@ class HttpStandbyLinkTest {
 
     @Test
     void theReceiversTokenIsLearnedFromItsSignedRefusalAndNotForEver() throws IOException {
-        Supplier<ShipSeal> anew = () -> new ShipSeal(new byte[32], InstantSource.system());
+        Supplier<ShipSeal> anew = () -> new ShipSeal(new byte[32], InstantSource.system(), List.of());
         ShipSeal receiver = anew.get();
         assertThat(askOf(() -> receiver, headers -> {})).isEqualTo(TAKEN);
         assertThatThrownBy(() -> askOf(() -> receiver, headers -> headers.set(ShipSeal.RECEIVER, seal.token())))
@@ -101,8 +101,8 @@ class HttpStandbyLinkTest {
 
     @Test
     void aLinkEndsWhenAnotherProcessAnswersInThePlaceOfTheFirst() {
-        ShipSeal first = new ShipSeal(new byte[32], InstantSource.system());
-        ShipSeal second = new ShipSeal(new byte[32], InstantSource.system());
+        ShipSeal first = new ShipSeal(new byte[32], InstantSource.system(), List.of());
+        ShipSeal second = new ShipSeal(new byte[32], InstantSource.system(), List.of());
         AtomicInteger requests = new AtomicInteger();
 
         assertThatThrownBy(() -> askOf(() -> requests.incrementAndGet() <= 2 ? first : second, headers -> {}))

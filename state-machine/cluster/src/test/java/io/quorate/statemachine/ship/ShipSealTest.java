@@ -15,7 +15,7 @@ class ShipSealTest {
     private static final byte[] BODY = {1, 2, 3};
 
     private Instant now = Instant.ofEpochSecond(1_000_000);
-    private final ShipSeal seal = new ShipSeal(KEY, () -> now);
+    private final ShipSeal seal = new ShipSeal(KEY, () -> now, List.of());
 
     private Optional<String> objection(Map<String, String> headers) {
         return seal.objection(headers::get);
@@ -37,7 +37,7 @@ class ShipSealTest {
     @Test
     void itIsNotBelievedByAnotherProcessWhichTellsItsTokenToWhoeverHasTheKey() {
         Map<String, String> headers = seal.seal(BODY, seal.token());
-        ShipSeal other = new ShipSeal(KEY, () -> now);
+        ShipSeal other = new ShipSeal(KEY, () -> now, List.of());
 
         assertThat(other.objection(headers::get).orElseThrow()).contains("another receiver");
         assertThat(other.introduction(headers::get)).containsEntry(ShipSeal.RECEIVER, other.token());
@@ -98,6 +98,6 @@ class ShipSealTest {
 
     @Test
     void aShortKeyIsRefused() {
-        assertThatIllegalArgumentException().isThrownBy(() -> new ShipSeal(new byte[31], () -> now));
+        assertThatIllegalArgumentException().isThrownBy(() -> new ShipSeal(new byte[31], () -> now, List.of()));
     }
 }

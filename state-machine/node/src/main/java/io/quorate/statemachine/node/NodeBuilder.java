@@ -13,6 +13,7 @@ import io.quorate.statemachine.rocksdb.NodeStores;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.rocksdb.RowCaching;
+import io.quorate.statemachine.shard.lifecycle.DiskSettings;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.store.StateStoreFactory;
@@ -59,9 +60,7 @@ public final class NodeBuilder {
     private RowCaching rowCache = RowCaching.ON;
     private Optional<StateStoreFactory> stores = Optional.empty();
     private RatisSettings raft = RatisSettings.lan();
-    private Duration checkpointInterval = NodeConfig.DEFAULT_CHECKPOINT_INTERVAL;
-    private long checkpointBytes = NodeConfig.DEFAULT_CHECKPOINT_BYTES;
-    private long diskReserveBytes = NodeConfig.DEFAULT_DISK_RESERVE_BYTES;
+    private DiskSettings disk = DiskSettings.DEFAULT;
     private ShippingConfig shipping = ShippingConfig.NONE;
     private Optional<List<String>> archivePlaces = Optional.empty();
     private MembershipPreset membership = MembershipPreset.LAN;
@@ -188,7 +187,7 @@ public final class NodeBuilder {
         return heap;
     }
 
-    private NodeExtras extras() {
+    NodeExtras extras() {
         if (initialPeers.isEmpty() && initialShards.isEmpty() && initialRoutes.isEmpty()) {
             return new NodeExtras(Optional.empty(), interceptor, expectedModules, periods, heap, allowAnybody);
         }
@@ -247,23 +246,13 @@ public final class NodeBuilder {
 
     /** Checkpoints a changed shard after this time or this much log, whichever comes first; the defaults are 60 s and 512 MiB. */
     public NodeBuilder checkpointEvery(Duration interval, long logBytes) {
-        if (interval.compareTo(Duration.ofMillis(100)) < 0) {
-            throw new IllegalArgumentException("checkpoint interval " + interval + " is below 100 ms");
-        }
-        if (logBytes < 1 << 20) {
-            throw new IllegalArgumentException("checkpoint log size " + logBytes + " is below 1 MiB");
-        }
-        this.checkpointInterval = interval;
-        this.checkpointBytes = logBytes;
+        this.disk = disk.withCheckpoints(interval, logBytes);
         return this;
     }
 
     /** Refuses appends while the disk has less free space than this; the default is 64 MiB. */
     public NodeBuilder diskReserveBytes(long bytes) {
-        if (bytes < 0) {
-            throw new IllegalArgumentException("disk reserve " + bytes + " is negative");
-        }
-        this.diskReserveBytes = bytes;
+        this.disk = disk.withReserve(bytes);
         return this;
     }
 
@@ -310,7 +299,7 @@ public final class NodeBuilder {
     }
 
     public long diskReserveBytes() {
-        return diskReserveBytes;
+        return disk.reserveBytes();
     }
 
     public Optional<TlsFiles> tls() {
@@ -366,9 +355,7 @@ public final class NodeBuilder {
                 engine,
                 applications,
                 raft,
-                checkpointInterval,
-                checkpointBytes,
-                diskReserveBytes,
+                disk,
                 tls,
                 shipping(),
                 membership,

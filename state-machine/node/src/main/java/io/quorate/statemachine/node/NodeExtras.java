@@ -19,7 +19,4 @@ record NodeExtras(
         ExpectedModules modules,
         Periods periods,
         HeapShares heap,
-        boolean allowAnybody) {
-    static final NodeExtras NONE = new NodeExtras(
-            Optional.empty(), Optional.empty(), ExpectedModules.NONE, Periods.REAL, HeapShares.ofJvm(), false);
-}
+        boolean allowAnybody) {}

@@ -55,7 +55,6 @@ import io.quorate.statemachine.node.watch.StandbyTakeover;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.HostConfig;
-import io.quorate.statemachine.raft.RatisHosts;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.raft.TlsManagers;
 import io.quorate.statemachine.raft.compat.RatisCompatibility;
@@ -259,22 +258,7 @@ public final class QuorateNode implements AutoCloseable {
         }
     }
 
-    /**
-     * Starts the node.
-     *
-     * @throws io.quorate.statemachine.identity.DataDirectoryException if the data directory is another's, in use, damaged or newer
-     * @throws IOException if a shard's directory is foreign or newer, or the port is taken; says which
-     */
-    @Internal
-    public QuorateNode(NodeConfig config) throws IOException {
-        this(config, opening(config, NodeExtras.NONE));
-    }
-
-    QuorateNode(NodeConfig config, HostOpening opening) throws IOException {
-        this(config, opening, NodeExtras.NONE, () -> {});
-    }
-
-    private QuorateNode(NodeConfig config, HostOpening opening, NodeExtras extras, Closeable own) throws IOException {
+    QuorateNode(NodeConfig config, HostOpening opening, NodeExtras extras, Closeable own) throws IOException {
         RatisCompatibility.checkForNode();
         Library.checkForNode(config.tls().isPresent());
         if (!extras.allowAnybody()) {
@@ -297,7 +281,7 @@ public final class QuorateNode implements AutoCloseable {
             this.bootstrap = extras.bootstrap()
                     .map(plan -> new ClusterBootstrap(plan, directory, config.seeds(), connector, background));
             this.client = new EmbeddedClient(this, config, bootstrap);
-            this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.diskReserveBytes());
+            this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.disk().reserveBytes());
             SetAsideDirectory setAside = new SetAsideDirectory(directory.path());
             MetadataLink metadata = new MetadataLink(new Self(), connector, this::contacts);
             this.outbox = new NoteOutbox(
@@ -339,7 +323,7 @@ public final class QuorateNode implements AutoCloseable {
                     new Self(),
                     operations,
                     new ModuleContext.Settings(
-                            config.tls(), directory.path(), config.diskReserveBytes(), config.stores()),
+                            config.tls(), directory.path(), config.disk().reserveBytes(), config.stores()),
                     outbox,
                     background,
                     connector,
@@ -395,11 +379,11 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node of a local network, with {@link NodeConfig#lan} and RocksDB stores of its own.
+     * Starts a node of a local network, with the default settings and RocksDB stores of its own.
      *
      * @param address {@code host:port} at which it listens and others find it
      * @param applications what shards may ask for, besides {@code kv}
-     * @throws IOException as the constructor does
+     * @throws IOException as {@link NodeBuilder#start} does
      */
     @SafeVarargs
     @SuppressWarnings("varargs") // the array is only read
@@ -429,10 +413,10 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private static HostOpening opening(NodeConfig config, NodeExtras extras) {
-        return (hosting, services) -> RatisHosts.open(
+        return (hosting, services) -> new RatisShardHost(
                 hosting,
                 services,
-                new AddressExchange.Settings(config.address(), config.seeds()),
+                Optional.of(new AddressExchange.Settings(config.address(), config.seeds())),
                 extras.periods(),
                 extras.heap());
     }
@@ -577,9 +561,7 @@ public final class QuorateNode implements AutoCloseable {
                 config.stores(),
                 config.applications(),
                 config.raft(),
-                config.checkpointInterval(),
-                config.checkpointBytes(),
-                config.diskReserveBytes(),
+                config.disk(),
                 config.tls(),
                 stripes.chunkNodes(),
                 InstantSource.system());

@@ -108,16 +108,6 @@ public final class StripeKeeper {
         this(nodes, shards, active, sweep, losses, System::nanoTime, threads);
     }
 
-    /** The same with another clock for what is due, for tests. */
-    public StripeKeeper(
-            ChunkNodes nodes,
-            Supplier<Collection<HostedShard>> shards,
-            Runnable sweep,
-            LongSupplier clockNanos,
-            ThreadOwner threads) {
-        this(nodes, shards, shards, sweep, loss -> {}, clockNanos, threads);
-    }
-
     private StripeKeeper(
             ChunkNodes nodes,
             Supplier<Collection<HostedShard>> shards,

@@ -8,6 +8,7 @@ import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.shard.lifecycle.DiskSettings;
 import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.NodeId;
@@ -29,10 +30,10 @@ class NodeBuilderTest {
 
     @Test
     void theDefaultsAreThoseOfALanNodeWithBothBuiltInApplications() {
-        NodeConfig lan = NodeConfig.lan(new NodeId("n1"), ADDRESS, DATA, STORES);
+        NodeConfig config = builder.config(STORES);
 
-        assertThat(builder.config(STORES).applications().names()).containsExactly("kv", "log");
-        assertThat(builder.applications(lan.applications()).config(STORES)).isEqualTo(lan);
+        assertThat(config.applications().names()).containsExactly("kv", "log");
+        assertThat(config).isEqualTo(new NodeConfig(new NodeId("n1"), ADDRESS, ADDRESS, DATA, STORES, config.applications(), RatisSettings.lan(), new DiskSettings(Duration.ofSeconds(60), 512 << 20, 64 << 20), Optional.empty(), ShippingConfig.NONE, MembershipPreset.LAN, List.of(), Optional.empty()));
     }
 
     @Test
@@ -62,21 +63,7 @@ class NodeBuilderTest {
                 .seeds(seeds);
 
         assertThat(builder.config(STORES))
-                .isEqualTo(new NodeConfig(
-                        new NodeId("n1"),
-                        ADDRESS,
-                        "127.0.0.1:7002",
-                        DATA,
-                        STORES,
-                        catalog,
-                        RatisSettings.manyShards(),
-                        Duration.ofSeconds(5),
-                        6 << 20,
-                        7,
-                        Optional.of(tls),
-                        shipping,
-                        MembershipPreset.WAN,
-                        seeds));
+                .isEqualTo(new NodeConfig(new NodeId("n1"), ADDRESS, "127.0.0.1:7002", DATA, STORES, catalog, RatisSettings.manyShards(), new DiskSettings(Duration.ofSeconds(5), 6 << 20, 7), Optional.of(tls), shipping, MembershipPreset.WAN, seeds, Optional.empty()));
     }
 
     @Test

@@ -12,7 +12,8 @@ import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
-import io.quorate.topology.NodeId;
+import io.quorate.statemachine.shard.period.Periods;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -91,13 +92,12 @@ class QuorateNodeTest {
         AtomicBoolean broken = new AtomicBoolean(true);
         try (RocksDbStateStoreFactory stores =
                         new RocksDbStateStoreFactory(new RocksDbMemory(32 << 20, 16 << 20, 4 << 20, 2));
-                QuorateNode node = new QuorateNode(
-                        NodeConfig.lan(new NodeId("n1"), address, directory.resolve("n1"), stores),
+                QuorateNode node = OpenedNodes.start(QuorateNode.builder("n1", address, directory.resolve("n1")), stores,
                         (hosting, services) -> {
                             if (broken.get()) {
                                 throw new UnsatisfiedLinkError("libx.so: failed to map segment");
                             }
-                            return new RatisShardHost(hosting, services);
+                            return new RatisShardHost(hosting, services, Optional.empty(), Periods.REAL, HeapShares.ofJvm());
                         });
                 ClusterAdmin hasty =
                         new ClusterAdmin(List.of(address), Optional.empty(), Duration.ofSeconds(2), line -> {});
@@ -119,10 +119,10 @@ class QuorateNodeTest {
         try (RocksDbStateStoreFactory stores =
                         new RocksDbStateStoreFactory(new RocksDbMemory(32 << 20, 16 << 20, 4 << 20, 2));
                 AdminClient operator = new AdminClient(Optional.empty())) {
-            NodeConfig config = NodeConfig.lan(new NodeId("n1"), address, directory.resolve("n1"), stores);
-            QuorateNode node = new QuorateNode(config, (hosting, services) -> {
+            NodeBuilder builder = QuorateNode.builder("n1", address, directory.resolve("n1"));
+ QuorateNode node = OpenedNodes.start(builder, stores, (hosting, services) -> {
                 holdUp();
-                return new RatisShardHost(hosting, services);
+                return new RatisShardHost(hosting, services, Optional.empty(), Periods.REAL, HeapShares.ofJvm());
             });
             FutureTask<Void> closing = new FutureTask<>(() -> close(node), null);
             Thread closer = new Thread(closing);

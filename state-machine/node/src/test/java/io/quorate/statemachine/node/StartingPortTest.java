@@ -13,8 +13,10 @@ import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.resource.HeapShares;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -46,12 +48,11 @@ class StartingPortTest {
         List<AdminException> whileStarting = new ArrayList<>();
         try (RocksDbStateStoreFactory stores =
                         new RocksDbStateStoreFactory(new RocksDbMemory(32 << 20, 16 << 20, 4 << 20, 2));
-                QuorateNode node = new QuorateNode(
-                        NodeConfig.lan(name, address, directory, stores),
+                QuorateNode node = OpenedNodes.start(QuorateNode.builder(name.value(), address, directory), stores,
                         (hosting, services) -> new RatisShardHost(hosting, host -> {
                             whileStarting.add(catchThrowableOfType(AdminException.class, this::greet));
                             return services.apply(host);
-                        }))) {
+                        }, Optional.empty(), Periods.REAL, HeapShares.ofJvm()))) {
             assertThat(whileStarting).singleElement().matches(AdminClient::isStarting);
             assertThat(whileStarting.get(0).kind())
                     .as("it has not taken the call")

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.shard.lifecycle.DiskSettings;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
@@ -21,9 +22,6 @@ import java.util.Optional;
  * @param stores the storage engine
  * @param applications what shards may ask for by name
  * @param raft settings of Raft
- * @param checkpointInterval a shard that changed is checkpointed at least this often; among hundreds of shards, small changes wait longer
- * @param checkpointBytes and after this many bytes of entries: bounds the log and the time of a restart
- * @param diskReserveBytes appends are refused when less is free
  * @param tls of all connections; empty is for loopback and trusted networks only
  * @param chunks nodes that hold chunks of striped log
  * @param wallClock where a shard's cluster time begins, which then goes by elapsed time alone; and by which archives are dated
@@ -36,9 +34,7 @@ public record HostConfig(
         StateStoreFactory stores,
         ApplicationCatalog applications,
         RatisSettings raft,
-        Duration checkpointInterval,
-        long checkpointBytes,
-        long diskReserveBytes,
+        DiskSettings disk,
         Optional<TlsFiles> tls,
         ChunkNodes chunks,
         InstantSource wallClock) {
@@ -49,13 +45,10 @@ public record HostConfig(
         Objects.requireNonNull(dataDirectory, "dataDirectory");
         Objects.requireNonNull(stores, "stores");
         Objects.requireNonNull(applications, "applications");
+        Objects.requireNonNull(disk, "disk");
         Objects.requireNonNull(tls, "tls");
         Objects.requireNonNull(chunks, "chunks");
         Objects.requireNonNull(wallClock, "wallClock");
-        if (checkpointInterval.toMillis() < 100 || checkpointBytes < 1 << 20 || diskReserveBytes < 0) {
-            throw new IllegalArgumentException("checkpoints every " + checkpointInterval + " or " + checkpointBytes
-                    + " bytes, disk reserve " + diskReserveBytes + ": at least 100 ms, 1 MiB and 0");
-        }
     }
 
     /** Sane values for a node of a local network. */
@@ -74,9 +67,7 @@ public record HostConfig(
                 stores,
                 applications,
                 RatisSettings.lan(),
-                Duration.ofSeconds(60),
-                512L << 20,
-                64L << 20,
+                DiskSettings.DEFAULT,
                 Optional.empty(),
                 ChunkNodes.NONE,
                 InstantSource.system());
@@ -84,7 +75,7 @@ public record HostConfig(
 
     /** The same with other settings of Raft. */
     public HostConfig withRaft(RatisSettings settings) {
-        return with(settings, checkpointInterval, checkpointBytes, diskReserveBytes, wallClock);
+        return with(settings, disk, wallClock);
     }
 
     /**
@@ -93,7 +84,7 @@ public record HostConfig(
      * @throws IllegalArgumentException below 100 ms or 1 MiB
      */
     public HostConfig withCheckpoints(Duration interval, long bytes) {
-        return with(raft, interval, bytes, diskReserveBytes, wallClock);
+        return with(raft, disk.withCheckpoints(interval, bytes), wallClock);
     }
 
     /**
@@ -102,19 +93,17 @@ public record HostConfig(
      * @param bytes 0 or more
      */
     public HostConfig withDiskReserve(long bytes) {
-        return with(raft, checkpointInterval, checkpointBytes, bytes, wallClock);
+        return with(raft, disk.withReserve(bytes), wallClock);
     }
 
     /** The same with another wall clock, for tests. */
     public HostConfig withWallClock(InstantSource other) {
-        return with(raft, checkpointInterval, checkpointBytes, diskReserveBytes, other);
+        return with(raft, disk, other);
     }
 
     private HostConfig with(
             RatisSettings raft,
-            Duration checkpointInterval,
-            long checkpointBytes,
-            long diskReserveBytes,
+            DiskSettings disk,
             InstantSource wallClock) {
         return new HostConfig(
                 cluster,
@@ -124,9 +113,7 @@ public record HostConfig(
                 stores,
                 applications,
                 raft,
-                checkpointInterval,
-                checkpointBytes,
-                diskReserveBytes,
+                disk,
                 tls,
                 chunks,
                 wallClock);

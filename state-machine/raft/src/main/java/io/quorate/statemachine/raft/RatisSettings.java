@@ -97,36 +97,6 @@ public record RatisSettings(
         }
     }
 
-    /** Creates settings with the default limits of {@link #transfers}. */
-    @SuppressWarnings("checkstyle:ParameterNumber") // Released builds have this constructor.
-    public RatisSettings(
-            Duration electionTimeoutMin,
-            Duration electionTimeoutMax,
-            int segmentBytes,
-            int writeBufferBytes,
-            int appenderBytes,
-            int cachedSegmentBytes,
-            int keptEntries,
-            long keptBytes,
-            BatchLimits batches,
-            Duration sendDelay,
-            boolean frames) {
-        this(
-                electionTimeoutMin,
-                electionTimeoutMax,
-                segmentBytes,
-                writeBufferBytes,
-                appenderBytes,
-                cachedSegmentBytes,
-                keptEntries,
-                keptBytes,
-                batches,
-                sendDelay,
-                frames,
-                TransferLimits.DEFAULT,
-                OptionalLong.empty());
-    }
-
     /** Creates settings with {@link #frames} on. */
     public RatisSettings(
             Duration electionTimeoutMin,
@@ -139,18 +109,7 @@ public record RatisSettings(
             long keptBytes,
             BatchLimits batches,
             Duration sendDelay) {
-        this(
-                electionTimeoutMin,
-                electionTimeoutMax,
-                segmentBytes,
-                writeBufferBytes,
-                appenderBytes,
-                cachedSegmentBytes,
-                keptEntries,
-                keptBytes,
-                batches,
-                sendDelay,
-                true);
+        this(electionTimeoutMin, electionTimeoutMax, segmentBytes, writeBufferBytes, appenderBytes, cachedSegmentBytes, keptEntries, keptBytes, batches, sendDelay, true, TransferLimits.DEFAULT, OptionalLong.empty());
     }
 
     /**

@@ -43,38 +43,12 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      * Opens what the data directory holds and starts serving.
      *
      * @param services mounted on the same port
-     * @throws IOException if the directory is damaged or foreign, the port is taken, or the Ratis on the class path is not supported;
-     *     says which. Nothing stays open then, and it may be tried again
-     */
-    @Internal
-    public RatisShardHost(HostConfig config, Function<RatisShardHost, GrpcServices.Customizer> services)
-            throws IOException {
-        this(config, services, Optional.empty(), Periods.REAL, HeapShares.ofJvm());
-    }
-
-    /**
-     * The same for a host that may change its address between starts, and follows other such hosts when they do.
-     *
-     * @param advertised {@code host:port} at which the others reach this host
-     * @param seeds where to look for the others, besides their last known addresses
-     * @throws IOException as the other constructor does
+     * @param exchange lets the host change its address between starts and follow other hosts that do; empty for fixed addresses
+     * @throws IOException if the directory is damaged or foreign, the port is taken, or the Ratis on the class path is not supported.
+     *     Nothing stays open then, and the caller may try again
      */
     @Internal
     public RatisShardHost(
-            HostConfig config,
-            Function<RatisShardHost, GrpcServices.Customizer> services,
-            String advertised,
-            List<String> seeds)
-            throws IOException {
-        this(
-                config,
-                services,
-                Optional.of(new AddressExchange.Settings(advertised, seeds)),
-                Periods.REAL,
-                HeapShares.ofJvm());
-    }
-
-    RatisShardHost(
             HostConfig config,
             Function<RatisShardHost, GrpcServices.Customizer> services,
             Optional<AddressExchange.Settings> exchange,
@@ -107,9 +81,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
                 config.dataDirectory(),
                 config.stores(),
                 config.applications()::create,
-                config.checkpointInterval(),
-                config.checkpointBytes(),
-                config.diskReserveBytes(),
+                config.disk(),
                 config.chunks(),
                 config.wallClock(),
                 raft.batches().toWriteLimits(),

@@ -30,19 +30,4 @@ public record NodeContext(
         WriteLimits limits,
         Function<HostedShard, ServingGate> gates,
         Consumer<UUID> reopen) {
-    /** Creates the context of a node that does not share its transfers. */
-    @SuppressWarnings("checkstyle:ParameterNumber") // Release 0.5 has this constructor.
-    public NodeContext(
-            PeerId self,
-            PeerCalls peers,
-            AddressBook addresses,
-            NodeExecutors executors,
-            DiskGuard disk,
-            ChunkNodes chunks,
-            InstantSource wallClock,
-            WriteLimits limits,
-            Function<HostedShard, ServingGate> gates,
-            Consumer<UUID> reopen) {
-        this(self, peers, addresses, executors, disk, new TransferBudget(), chunks, wallClock, limits, gates, reopen);
-    }
 }

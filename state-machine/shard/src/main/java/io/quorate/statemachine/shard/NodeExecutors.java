@@ -11,7 +11,6 @@ import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.engine.Work;
 import io.quorate.wal.engine.Work.Pace;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -70,89 +69,6 @@ public record NodeExecutors(
     private static final Duration SLOW_IO = Duration.ofSeconds(1);
     /** Checkpoints that run side by side compete for the disk and its space, so only long ones are passed. */
     private static final Duration SLOW_BACKGROUND = Duration.ofSeconds(5);
-
-    /** Takes over executors that the caller has made. */
-    @SuppressWarnings("checkstyle:ParameterNumber") // Released builds have this constructor.
-    public NodeExecutors(
-            ScheduledExecutorService scheduler,
-            ScheduledExecutorService heartbeats,
-            ExecutorService workers,
-            SubmissionTurns submissions,
-            ExecutorService queries,
-            ExecutorService background,
-            ExecutorService readers,
-            ExecutorService cold,
-            ExecutorService journals) {
-        this(
-                scheduler,
-                heartbeats,
-                workers,
-                submissions,
-                queries,
-                background,
-                readers,
-                cold,
-                journals,
-                new ThreadOwner());
-        List.of(scheduler, heartbeats, workers, queries, background, readers, cold, journals)
-                .forEach(executor -> threads.adopt(executor, Stop.INTERRUPT));
-    }
-
-    @SuppressWarnings("checkstyle:ParameterNumber") // It serves the constructor of released builds.
-    private NodeExecutors(
-            ScheduledExecutorService scheduler,
-            ScheduledExecutorService heartbeats,
-            ExecutorService workers,
-            SubmissionTurns submissions,
-            ExecutorService queries,
-            ExecutorService background,
-            ExecutorService readers,
-            ExecutorService cold,
-            ExecutorService journals,
-            ThreadOwner threads) {
-        this(
-                scheduler,
-                heartbeats,
-                workers,
-                submissions,
-                queries,
-                background,
-                readers,
-                cold,
-                journals,
-                threads.cachedPool("read-callback", Stop.INTERRUPT),
-                threads);
-    }
-
-    /** Takes the pools for the stores from {@code threads}. */
-    @SuppressWarnings("checkstyle:ParameterNumber") // Released builds have this constructor.
-    public NodeExecutors(
-            ScheduledExecutorService scheduler,
-            ScheduledExecutorService heartbeats,
-            ExecutorService workers,
-            SubmissionTurns submissions,
-            ExecutorService queries,
-            ExecutorService background,
-            ExecutorService readers,
-            ExecutorService cold,
-            ExecutorService journals,
-            ExecutorService callbacks,
-            ThreadOwner threads) {
-        this(
-                scheduler,
-                heartbeats,
-                workers,
-                submissions,
-                queries,
-                background,
-                readers,
-                cold,
-                journals,
-                callbacks,
-                prefetchPool("prefetch", threads),
-                threads.pool("compaction", 1, Stop.INTERRUPT),
-                threads);
-    }
 
     /** Threads of those that one shard may have for its queries: a slow query leaves some to its own shard, and to others. */
     public static int queriesOfAShard() {

@@ -55,11 +55,6 @@ public final class StoreEntryApplier implements EntryApplier {
     private Position position;
     private Throwable failure;
 
-    /** Continues from the position of the store, for a log that begins with {@link LogVersions#FIRST}. */
-    public StoreEntryApplier(StateStore store, Application application, SessionLimits limits) {
-        this(store, application, limits, LogVersions.FIRST);
-    }
-
     /**
      * Continues from the position of the store.
      *

@@ -23,6 +23,7 @@ import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.LsnDivergenceException;
 import io.quorate.wal.log.LsnGapException;
@@ -78,7 +79,7 @@ class StoreEntryApplierTest {
 
     private void open(Optional<Path> checkpoint) {
         store = factory.open(directory.resolve("live"), checkpoint);
-        applier = new StoreEntryApplier(store, new Journal(), SessionLimits.FEATURE_LEVEL_1);
+        applier = new StoreEntryApplier(store, new Journal(), SessionLimits.FEATURE_LEVEL_1, LogVersions.FIRST);
     }
 
     /** Goes on from the state that is there now, as after a clean stop. */
@@ -217,7 +218,7 @@ class StoreEntryApplierTest {
         batch.put(Keyspace.SESSIONS, Bytes.utf8("not an id"), Bytes.EMPTY);
         store.write(batch, store.position());
         assertThatExceptionOfType(CorruptFormatException.class)
-                .isThrownBy(() -> new StoreEntryApplier(store, new Journal(), SessionLimits.FEATURE_LEVEL_1))
+                .isThrownBy(() -> new StoreEntryApplier(store, new Journal(), SessionLimits.FEATURE_LEVEL_1, LogVersions.FIRST))
                 .withMessageContaining("no writer id");
     }
 }

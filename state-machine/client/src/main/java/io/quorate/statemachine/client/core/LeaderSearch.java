@@ -98,10 +98,6 @@ final class LeaderSearch {
     /** Rounds of questions since the leader last proved to be one. */
     private int rounds;
 
-    LeaderSearch(Collection<String> seeds, Backoff backoff, RandomGenerator random) {
-        this(seeds, new KnownAddresses(), backoff, random);
-    }
-
     /** @param cluster shared by all shards of a client */
     LeaderSearch(Collection<String> seeds, KnownAddresses cluster, Backoff backoff, RandomGenerator random) {
         this.cluster = cluster;

@@ -17,11 +17,6 @@ import java.util.Set;
  */
 @Stable
 public record KvDecision(Lsn lsn, Optional<KvResult.Failed> failure, Set<String> missing, long version) {
-    /** A decision whose version is its LSN. */
-    public KvDecision(Lsn lsn, Optional<KvResult.Failed> failure, Set<String> missing) {
-        this(lsn, failure, missing, Objects.requireNonNull(lsn, "lsn").value());
-    }
-
     public KvDecision {
         Objects.requireNonNull(lsn, "lsn");
         Objects.requireNonNull(failure, "failure");

@@ -40,13 +40,8 @@ public record ShardRecord(
         done = Set.copyOf(done);
     }
 
-    public ShardRecord(
-            ShardDescriptor descriptor, State state, Set<NodeId> done, boolean split, Optional<String> firstState) {
-        this(descriptor, state, done, split, firstState, DeclaredVoters.NONE);
-    }
-
     public ShardRecord(ShardDescriptor descriptor, State state, Set<NodeId> done) {
-        this(descriptor, state, done, false, Optional.empty());
+        this(descriptor, state, done, false, Optional.empty(), DeclaredVoters.NONE);
     }
 
     public static final String PREFIX = "shard/";

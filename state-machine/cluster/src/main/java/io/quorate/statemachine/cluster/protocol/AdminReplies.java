@@ -110,34 +110,6 @@ public final class AdminReplies {
             Optional<Long> primary,
             Optional<Long> heardMillis,
             @IfSet List<String> notCarriedOver) {
-        /** Creates a result without notes. */
-        @SuppressWarnings("checkstyle:ParameterNumber")
-        public Switchover(
-                boolean guarded,
-                Optional<Boolean> fenced,
-                boolean standby,
-                boolean copying,
-                long life,
-                Bytes history,
-                Optional<Long> fork,
-                long lsn,
-                Optional<Boolean> diverged,
-                Optional<Long> primary,
-                Optional<Long> heardMillis) {
-            this(
-                    guarded,
-                    fenced,
-                    standby,
-                    copying,
-                    life,
-                    history,
-                    fork,
-                    lsn,
-                    diverged,
-                    primary,
-                    heardMillis,
-                    List.of());
-        }
     }
 
     /** A move of leadership that was planned, was made, or failed. */

@@ -171,9 +171,6 @@ public final class ShardOps {
             List<Peer> peers,
             @IfSet boolean keepsPlaces,
             Optional<DeclaredVoters.Removal> removal) {
-        public Members(String shard, Generation generation, List<Peer> peers) {
-            this(shard, generation, peers, false, Optional.empty());
-        }
     }
 
     /** @param voters how many the shard has before the voter leaves */

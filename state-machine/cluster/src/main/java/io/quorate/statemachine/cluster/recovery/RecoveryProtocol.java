@@ -121,10 +121,6 @@ public final class RecoveryProtocol {
             Optional<MergedChain> chain)
             implements Addressed {
 
-        public SetAside(Step step, Optional<Long> index, Long lsn, Optional<Boolean> merged) {
-            this(step, index, lsn, merged, Optional.empty());
-        }
-
         @Override
         public Optional<PeerId> peer() {
             return step.peer();

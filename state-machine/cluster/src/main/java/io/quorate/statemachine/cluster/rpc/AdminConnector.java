@@ -17,10 +17,6 @@ public final class AdminConnector implements AutoCloseable {
     private final NodeChannels shared;
     private final Function<String, Optional<LocalPort>> localPorts;
 
-    public AdminConnector(Optional<TlsFiles> tls, ThreadOwner threads) {
-        this(tls, threads, address -> Optional.empty());
-    }
-
     /** @param localPorts returns the node's own port for its address, and nothing for any other */
     public AdminConnector(
             Optional<TlsFiles> tls, ThreadOwner threads, Function<String, Optional<LocalPort>> localPorts) {

@@ -28,10 +28,6 @@ public record Census(
             Optional<ClusterId> cluster,
             @IfSet boolean timedOut,
             @IfSet boolean starting) {
-        /** Describes a node whose call has failed otherwise than by a timeout, and that is not starting. */
-        public Silent(String address, String error, boolean denied, Optional<ClusterId> cluster) {
-            this(address, error, denied, cluster, false, false);
-        }
     }
 
     public List<NodeStatus> nodes() {

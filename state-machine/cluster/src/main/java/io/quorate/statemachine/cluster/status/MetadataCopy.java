@@ -20,12 +20,6 @@ public record MetadataCopy(
         List<ShardRecord> shards,
         Optional<JsonNode> policy,
         Optional<Routes> routes) {
-    /** Creates a copy that does not report the routes. */
-    public MetadataCopy(
-            long generation, long lsn, List<NodeRecord> nodes, List<ShardRecord> shards, Optional<JsonNode> policy) {
-        this(generation, lsn, nodes, shards, policy, Optional.empty());
-    }
-
     /** Keeps a cluster without routes apart from a node that does not report them. */
     public record Routes(Map<String, Route> byName) {}
 

@@ -60,57 +60,6 @@ public record NodeStatus(
         Optional<String> release,
         Optional<String> commit,
         @Internal @IfSet List<ReportedFinding> findings) {
-    /** Creates the report of a node that does not name its build. */
-    @SuppressWarnings("checkstyle:ParameterNumber") // Release 0.3 has this constructor.
-    public NodeStatus(
-            Optional<VersionRange> featureLevels,
-            Optional<String> dismissed,
-            Optional<String> problem,
-            NodeId node,
-            PeerId peer,
-            String address,
-            String run,
-            Optional<ClusterId> cluster,
-            List<ReplicaStatus> shards,
-            Map<String, String> unopened,
-            Map<String, String> damaged,
-            List<String> others,
-            Optional<Generation> metadataGeneration,
-            Map<String, Generation> lowestGenerations,
-            List<String> stale,
-            List<Lapse> lapses,
-            List<SetAsideReplica> setAside,
-            Optional<String> accessProblem,
-            Optional<Monitor> health,
-            Optional<MetadataCopy> metadata,
-            Optional<NodeUsage> usage) {
-        this(
-                featureLevels,
-                dismissed,
-                problem,
-                node,
-                peer,
-                address,
-                run,
-                cluster,
-                shards,
-                unopened,
-                damaged,
-                others,
-                metadataGeneration,
-                lowestGenerations,
-                stale,
-                lapses,
-                setAside,
-                accessProblem,
-                health,
-                metadata,
-                usage,
-                Optional.empty(),
-                Optional.empty(),
-                List.of());
-    }
-
     /**
      * An archive, standby or arbiter that does not protect its shard; {@code kind} is one of those three words.
      *

@@ -20,9 +20,4 @@ public record ReportedFinding(
     public ReportedFinding {
         actions = List.copyOf(actions);
     }
-
-    /** Creates the report of a node that does not name the severity. */
-    public ReportedFinding(String code, String node, String shard, String message, List<NextAction> actions) {
-        this(code, node, shard, message, actions, "");
-    }
 }

@@ -32,7 +32,7 @@ class UnnamedNodeTest {
     }
 
     private static List<NextAction> actionsOn(Optional<ClusterId> cluster) {
-        Census.Silent node = new Census.Silent(ADDRESS, "refused", false, cluster);
+        Census.Silent node = new Census.Silent(ADDRESS, "refused", false, cluster, false, false);
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("node", "n1")

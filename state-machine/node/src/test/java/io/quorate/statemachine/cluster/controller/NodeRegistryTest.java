@@ -14,11 +14,9 @@ import io.quorate.statemachine.cluster.rpc.NodeSpaces;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.net.LoopbackPorts;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.NodeConfig;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.node.ops.PreloadOperations;
 import io.quorate.statemachine.raft.ApplicationCatalog;
-import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.service.AdminException;
@@ -60,18 +58,7 @@ class NodeRegistryTest {
     @BeforeEach
     void foundACluster() throws IOException {
         String address = "127.0.0.1:" + LoopbackPorts.pick(1).get(0);
-        node = new QuorateNode(new NodeConfig(
-                new NodeId("n1"),
-                address,
-                address,
-                directory.resolve("n1"),
-                new RocksDbStateStoreFactory(RocksDbMemory.lan()),
-                ApplicationCatalog.of(List.of(KvApplication::new)),
-                RatisSettings.lan(),
-                Duration.ofMinutes(10),
-                64 << 20,
-                0,
-                Optional.empty()));
+        node = QuorateNode.builder("n1", address, directory.resolve("n1")).stores(new RocksDbStateStoreFactory(RocksDbMemory.lan())).checkpointEvery(Duration.ofMinutes(10), 64 << 20).diskReserveBytes(0).start();
         try (ClusterAdmin admin =
                 new ClusterAdmin(List.of(address), Optional.empty(), Duration.ofSeconds(60), line -> {})) {
             admin.init(1);

@@ -12,14 +12,10 @@ import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.net.LoopbackPorts;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.NodeConfig;
 import io.quorate.statemachine.node.QuorateNode;
-import io.quorate.statemachine.raft.ApplicationCatalog;
-import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.shard.apply.SkipMark;
-import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,18 +41,7 @@ class SkipReconcilerTest {
     }
 
     private QuorateNode start(String address) throws IOException {
-        return new QuorateNode(new NodeConfig(
-                new NodeId("n1"),
-                address,
-                address,
-                directory.resolve("n1"),
-                new RocksDbStateStoreFactory(RocksDbMemory.lan()),
-                ApplicationCatalog.of(List.of(KvApplication::new)),
-                RatisSettings.lan(),
-                Duration.ofMinutes(10),
-                64 << 20,
-                0,
-                Optional.empty()));
+        return QuorateNode.builder("n1", address, directory.resolve("n1")).stores(new RocksDbStateStoreFactory(RocksDbMemory.lan())).checkpointEvery(Duration.ofMinutes(10), 64 << 20).diskReserveBytes(0).start();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShardGuard;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -56,7 +57,7 @@ class StandbyTakeoverTest {
         assertThat(isDue(new Standing(true, false, LogHistory.NONE, Optional.empty()), 99))
                 .as("nothing yet")
                 .isFalse();
-        assertThat(isDue(new Standing(true, false, HISTORY, Optional.empty(), 1, true, false), 99))
+        assertThat(isDue(new Standing(true, false, HISTORY, Optional.empty(), 1, true, false, ShardGuard.ABSENT, 0), 99))
                 .as("another log than the primary's")
                 .isFalse();
     }

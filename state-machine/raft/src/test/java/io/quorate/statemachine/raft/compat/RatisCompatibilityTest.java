@@ -10,6 +10,8 @@ import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.raft.TestEntries;
 import io.quorate.statemachine.raft.node.RaftNode;
 import io.quorate.statemachine.shard.apply.WitnessStore;
+import io.quorate.statemachine.shard.period.Periods;
+import io.quorate.wal.resource.HeapShares;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
@@ -70,7 +73,7 @@ class RatisCompatibilityTest {
                     data,
                     new WitnessStore.Factory(),
                     ApplicationCatalog.of(List.of()));
-            new RatisShardHost(config, host -> (builder, types) -> builder).close();
+            new RatisShardHost(config, host -> (builder, types) -> builder, Optional.empty(), Periods.REAL, HeapShares.ofJvm()).close();
         }
 
         private static void prepare(Path data) throws IOException {

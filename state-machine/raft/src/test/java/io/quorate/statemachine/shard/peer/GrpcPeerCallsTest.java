@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.group.TestGroup;
+import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
@@ -35,7 +36,7 @@ class GrpcPeerCallsTest {
 
     private final Map<String, ManagedChannel> connected = new ConcurrentHashMap<>();
     private final GrpcPeerCalls calls =
-            new GrpcPeerCalls(new ClusterId(UUID.randomUUID()), Duration.ofSeconds(1), this::connect);
+            new GrpcPeerCalls(new ClusterId(UUID.randomUUID()), Duration.ofSeconds(1), this::connect, new AddressBook(), Optional.empty());
 
     private ManagedChannel connect(String address) {
         ManagedChannel channel = GrpcWiring.connect(address, Optional.empty());

@@ -111,11 +111,6 @@ public final class AddressExchange implements AutoCloseable {
     private long storedRevision = -1;
     private boolean storeFails;
 
-    public AddressExchange(
-            PeerId self, Settings settings, Path directory, AddressBook book, PeerTransport transport, Owner owner) {
-        this(self, settings, directory, book, transport, owner, new ThreadOwner());
-    }
-
     /** Creates an exchange whose thread belongs to a host. */
     public AddressExchange(
             PeerId self,

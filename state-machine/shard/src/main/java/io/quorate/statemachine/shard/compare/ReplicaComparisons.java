@@ -112,14 +112,6 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     private CompletableFuture<Void> search = CompletableFuture.completedFuture(null);
     private long ticks;
 
-    public ReplicaComparisons(Host host, PeerTransport transport) {
-        this(host, transport, new ThreadOwner());
-    }
-
-    public ReplicaComparisons(Host host, PeerTransport transport, ThreadOwner owner) {
-        this(host, transport, owner, Periods.REAL);
-    }
-
     public ReplicaComparisons(Host host, PeerTransport transport, ThreadOwner owner, Periods periods) {
         this.periods = periods;
         this.host = host;

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 
 /**
- * The settings of a {@link ShardHost}; the internal form of the public {@code HostConfig}, which explains and checks them.
+ * The settings of a {@link ShardHost}; {@code RatisShardHost} derives them from its {@code HostConfig}.
  *
  * @param applications creates an application by name, or throws {@link IllegalArgumentException}
  * @param pace see {@link io.quorate.wal.engine.EngineContext#pace}
@@ -35,9 +35,7 @@ public record HostSettings(
         Path dataDirectory,
         StateStoreFactory stores,
         Function<String, Application> applications,
-        Duration checkpointInterval,
-        long checkpointBytes,
-        long diskReserveBytes,
+        DiskSettings disk,
         ChunkNodes chunks,
         InstantSource wallClock,
         WriteLimits limits,
@@ -48,49 +46,6 @@ public record HostSettings(
         Supplier<KeptLog> kept,
         Function<String, ManagedChannel> connect,
         Optional<AddressExchange.Settings> exchange) {
-    /** Creates settings whose election timeout is also their pace. */
-    @SuppressWarnings("checkstyle:ParameterNumber") // Released builds have this constructor.
-    public HostSettings(
-            ClusterId cluster,
-            PeerId self,
-            String address,
-            Path dataDirectory,
-            StateStoreFactory stores,
-            Function<String, Application> applications,
-            Duration checkpointInterval,
-            long checkpointBytes,
-            long diskReserveBytes,
-            ChunkNodes chunks,
-            InstantSource wallClock,
-            WriteLimits limits,
-            Duration electionTimeout,
-            Duration sendDelay,
-            Duration tick,
-            Supplier<KeptLog> kept,
-            Function<String, ManagedChannel> connect,
-            Optional<AddressExchange.Settings> exchange) {
-        this(
-                cluster,
-                self,
-                address,
-                dataDirectory,
-                stores,
-                applications,
-                checkpointInterval,
-                checkpointBytes,
-                diskReserveBytes,
-                chunks,
-                wallClock,
-                limits,
-                electionTimeout,
-                electionTimeout,
-                sendDelay,
-                tick,
-                kept,
-                connect,
-                exchange);
-    }
-
     StateStoreFactory storesOf(ShardDescriptor shard) {
         return shard.isWitness(self) ? new WitnessStore.Factory() : stores;
     }

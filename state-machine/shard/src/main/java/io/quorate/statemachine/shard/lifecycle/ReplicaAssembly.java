@@ -54,7 +54,7 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
         }
         state.checkpoints().useChecks(stores);
         state.upkeep().useReaders(node.executors().prefetch());
-        Duration interval = state.checkpointInterval().orElse(host.settings().checkpointInterval());
+        Duration interval = state.checkpointInterval().orElse(host.settings().disk().checkpointInterval());
         KeptLog kept = host.settings().kept().get();
         ReplicaDriver driver = new ReplicaDriver(state, health, kept);
         driver.watchWith(node.executors().threads().watch());
@@ -83,7 +83,7 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
                 shard,
                 driver,
                 new EntrySkips(driver, health, marks),
-                new CheckpointSchedule(interval, host.settings().checkpointBytes(), System.nanoTime()),
+                new CheckpointSchedule(interval, host.settings().disk().checkpointBytes(), System.nanoTime()),
                 keeper);
     }
 
@@ -102,6 +102,6 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
 
     CheckpointSchedule multiMasterSchedule() {
         return new CheckpointSchedule(
-                host.settings().checkpointInterval(), host.settings().checkpointBytes(), System.nanoTime());
+                host.settings().disk().checkpointInterval(), host.settings().disk().checkpointBytes(), System.nanoTime());
     }
 }

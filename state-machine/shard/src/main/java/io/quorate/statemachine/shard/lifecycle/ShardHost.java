@@ -76,15 +76,6 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private volatile Optional<PortEngine> port = Optional.empty();
     private volatile boolean stopping;
 
-    /** Creates a host that serves nothing until {@link #start}. The caller closes it, also if the start fails. */
-    public ShardHost(HostSettings settings, PortEngine.Provider raft) throws IOException {
-        this(settings, raft, Periods.REAL);
-    }
-
-    public ShardHost(HostSettings settings, PortEngine.Provider raft, Periods periods) throws IOException {
-        this(settings, raft, periods, new TransferBudget(), HeapShares.ofJvm());
-    }
-
     public ShardHost(
             HostSettings settings, PortEngine.Provider raft, Periods periods, TransferBudget transfers, HeapShares heap)
             throws IOException {
@@ -99,12 +90,12 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 settings.tick().toMillis(),
                 settings.electionTimeout().toMillis());
         this.connections = HostConnections.of(settings, addresses, executors);
-        DiskGuard disk = new DiskGuard(root, settings.diskReserveBytes());
+        DiskGuard disk = new DiskGuard(root, settings.disk().reserveBytes());
         this.resources = new HostResources(
                 settings,
                 directory,
                 disk,
-                new IdleStores(disk::isFull, heap).leavingFree(settings.diskReserveBytes()),
+                new IdleStores(disk::isFull, heap).leavingFree(settings.disk().reserveBytes()),
                 executors,
                 addresses,
                 connections.peers(),

@@ -119,15 +119,6 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
                 .build();
     }
 
-    public GrpcPeerCalls(ClusterId cluster, Duration timeout, Function<String, ManagedChannel> connect) {
-        this(cluster, timeout, connect, new AddressBook());
-    }
-
-    public GrpcPeerCalls(
-            ClusterId cluster, Duration timeout, Function<String, ManagedChannel> connect, AddressBook book) {
-        this(cluster, timeout, connect, book, Optional.empty());
-    }
-
     /** @param control carries the heartbeats, pings and greetings */
     public GrpcPeerCalls(
             ClusterId cluster,

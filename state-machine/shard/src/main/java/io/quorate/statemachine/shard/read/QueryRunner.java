@@ -84,11 +84,6 @@ public final class QueryRunner {
 
     private volatile boolean closed;
 
-    /** @param parallelism runners at once, at most; one slow query holds up all others where it is less than 2 */
-    public QueryRunner(ShardId shard, Function<Bytes, QueryResult> application, Executor executor, int parallelism) {
-        this(shard, application, executor, parallelism, new ThreadWatch(), System::nanoTime);
-    }
-
     /** Creates a runner on a lane of the node's pool. */
     public QueryRunner(ShardId shard, Function<Bytes, QueryResult> application, NodeExecutors node) {
         this(

@@ -9,6 +9,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Membership;
 import java.io.IOException;
@@ -59,8 +60,7 @@ class AddressExchangeTest {
             this.address = address;
             this.member = List.of(A, B, C).contains(peer);
             Path data = Files.createDirectories(directory.resolve(disk));
-            exchange = new AddressExchange(
-                    peer.id(), new AddressExchange.Settings(address, List.of(seeds)), data, book, this, this);
+            exchange = new AddressExchange(peer.id(), new AddressExchange.Settings(address, List.of(seeds)), data, book, this, this, new ThreadOwner());
             all.add(this);
             refusal = exchange.open(0).join();
             if (refusal.isEmpty()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.host.AppendListener;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
+import io.quorate.wal.apply.AgreedVersions;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.apply.WriterSessions;
@@ -39,7 +40,7 @@ class OrderedGroupsTest {
     private static final int ROOM_BYTES = 10_000;
 
     private final BatchSequencer sequencer =
-            new BatchSequencer(new WriterSessions(new SessionLimits(9, 99, 1 << 20, ROOM_BYTES, 9999)), Lsn.ZERO, 0);
+            new BatchSequencer(new WriterSessions(new SessionLimits(9, 99, 1 << 20, ROOM_BYTES, 9999)), AgreedVersions.first(), Lsn.ZERO, 0);
     private final ArrayDeque<PendingBatch> inFlight = new ArrayDeque<>();
     private final List<String> log = new ArrayList<>();
     private final Map<String, AppendOutcome> outcomes = new HashMap<>();
