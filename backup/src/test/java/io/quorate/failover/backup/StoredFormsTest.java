@@ -100,7 +100,9 @@ class StoredFormsTest {
                 {"place":"/b","id":"00000000-0000-0001-0000-000000000002"}""");
         assertStoredAs(new BackupProcedure.Claim(ID, 3), """
                 {"backup":"00000000-0000-0001-0000-000000000002","number":3}""");
-        assertStoredAs(new RestoreKind.Arguments("s3://b/p", 3, ID, List.of(ORDERS), true, true, false, Optional.empty()), """
+        assertStoredAs(
+                new RestoreKind.Arguments("s3://b/p", 3, ID, List.of(ORDERS), true, true, false, Optional.empty()),
+                """
                 {"place":"s3://b/p","number":3,"backup":"00000000-0000-0001-0000-000000000002","shards":["orders"],
                 "whole":true,"files":true,"independent":false}""");
         assertStoredAs(new BackupReport.Notes(List.of("a", "b"), List.of("b")), """
@@ -127,7 +129,7 @@ class StoredFormsTest {
     @Test
     void anUnfinishedRestoreUnderAnotherNameStays() throws IOException {
         Mark mark = new Mark(ORDERS, ID, new UUID(3, 4), Stage.PLANNED, 0);
-        assertStoredAs(mark.continuedBy(List.of("backup", "restore"), Generation.FIRST), """
+        assertStoredAs(mark.continuedBy(List.of("backup", "restore"), Generation.FIRST, false), """
                 {"shard":"orders","backup":"00000000-0000-0001-0000-000000000002",
                 "group":"00000000-0000-0003-0000-000000000004","stage":"PLANNED","files":0,
                 "pending":{"generation":1,"command":["backup","restore"]}}""");

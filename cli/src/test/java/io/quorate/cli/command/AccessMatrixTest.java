@@ -313,11 +313,24 @@ class AccessMatrixTest {
     }
 
     private static ClientRequest query(String shard) {
-        return new ClientRequest.QueryGroup(1, new ShardId(shard), ReadConsistency.EVENTUAL, 30_000, List.of(KvQuery.get(KEY).encode()), Optional.empty());
+        return new ClientRequest.QueryGroup(
+                1,
+                new ShardId(shard),
+                ReadConsistency.EVENTUAL,
+                30_000,
+                List.of(KvQuery.get(KEY).encode()),
+                Optional.empty());
     }
 
     private static ClientRequest append(String shard, EntryKind kind) {
-        return new ClientRequest.AppendGroup(1, new ShardId(shard), Optional.empty(), WriteConcern.MAJORITY, 30_000, List.of(LogRecord.sessionless(kind, PUT)), false);
+        return new ClientRequest.AppendGroup(
+                1,
+                new ShardId(shard),
+                Optional.empty(),
+                WriteConcern.MAJORITY,
+                30_000,
+                List.of(LogRecord.sessionless(kind, PUT)),
+                false);
     }
 
     private static Optional<RejectReason> rejection(Holder holder, int protocol, ClientRequest request) {

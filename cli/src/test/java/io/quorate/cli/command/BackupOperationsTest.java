@@ -316,8 +316,8 @@ class BackupOperationsTest {
                 admin,
                 place,
                 new RestoreOptions(List.of(new ShardId("orders")), true, true, false, Optional.of(copy)));
-        Record arguments =
-                new RestoreKind.Arguments(place.toString(), 1, UUID.randomUUID(), List.of(copy), false, true, false, Optional.empty());
+        Record arguments = new RestoreKind.Arguments(
+                place.toString(), 1, UUID.randomUUID(), List.of(copy), false, true, false, Optional.empty());
         NodeModules.calls(admin)
                 .onMetadata(
                         OperationOps.CLAIM, Submission.of(RestoreKind.NAME, arguments, false, Duration.ZERO, false));

@@ -150,10 +150,15 @@ class ConnectionFailuresTest {
 
     @Test
     void aPortForHttpIsTakenForWhatItIs() throws Exception {
-        HealthCheck health = new HealthCheck(new NodeId("n1"), () -> CompletableFuture.completedFuture(Optional.empty()));
+        HealthCheck health =
+                new HealthCheck(new NodeId("n1"), () -> CompletableFuture.completedFuture(Optional.empty()));
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try (NodeHttpServer http = BareHttp.start(
-                free, Optional.empty(), health, new MetricsPage(new MetricRegistry(), health, MetricsLevel.FULL, Optional::empty, Optional.empty()), WalEndpoint.CLOSED)) {
+                free,
+                Optional.empty(),
+                health,
+                new MetricsPage(new MetricRegistry(), health, MetricsLevel.FULL, Optional::empty, Optional.empty()),
+                WalEndpoint.CLOSED)) {
             CommandRun run =
                     runAt("127.0.0.1:" + http.address().getPort(), "1h", List.of("kv", "put", "orders", "k", "v"));
             assertThat(run.status()).isEqualTo(ExitCode.UNAVAILABLE.status());

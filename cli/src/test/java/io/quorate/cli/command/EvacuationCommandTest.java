@@ -111,7 +111,7 @@ class EvacuationCommandTest {
                 new ClusterAdmin(List.of(nodes.address(1)), Optional.empty(), Duration.ofSeconds(3), line -> {})) {
             assertThat(NodeEvacuation.of(admin, new NodeId("n6"))
                             .dryRun()
-                            .drain()
+                            .drain(Set.of(), Set.of())
                             .problems())
                     .anyMatch(problem -> problem.startsWith("members of shard lonely"));
         }
@@ -154,8 +154,8 @@ class EvacuationCommandTest {
         ok("failover maintenance on n6");
         run(ExitCode.PARTLY, "nodes drain n2 --dry-run");
         ok("failover maintenance off n6");
-        interruptAt("replacement of n2 in shard gossip", "n2", NodeEvacuation::drain);
-        interruptAt("replacement of n2 in shard paxos", "n2", NodeEvacuation::drain);
+        interruptAt("replacement of n2 in shard gossip", "n2", evacuation -> evacuation.drain(Set.of(), Set.of()));
+        interruptAt("replacement of n2 in shard paxos", "n2", evacuation -> evacuation.drain(Set.of(), Set.of()));
 
         CommandRun drain = run(ExitCode.OK, "nodes drain n2");
 

@@ -55,9 +55,11 @@ class NodeHttpServerTest {
     @TempDir
     private Path directory;
 
-    private final HealthCheck health = new HealthCheck(N1.node(), () -> CompletableFuture.completedFuture(Optional.empty()));
+    private final HealthCheck health =
+            new HealthCheck(N1.node(), () -> CompletableFuture.completedFuture(Optional.empty()));
     private final MetricRegistry registry = new MetricRegistry();
-    private final MetricsPage metrics = new MetricsPage(registry, health, MetricsLevel.FULL, Optional::empty, Optional.empty());
+    private final MetricsPage metrics =
+            new MetricsPage(registry, health, MetricsLevel.FULL, Optional::empty, Optional.empty());
     private NodeHttpServer server;
 
     private NodeHttpServer start(int port, Optional<TlsMaterial> tls) throws IOException {
@@ -89,9 +91,9 @@ class NodeHttpServerTest {
         assertThat(get("/ready").statusCode()).isEqualTo(503);
         assertThat(get("/ready").body()).contains("\"phase\":\"starting\"");
         assertThat(get("/serving").statusCode()).isEqualTo(503);
-        health.watch(N1, Optional::empty);
+        health.watch(N1, Optional::empty, Optional::empty);
         assertThat(get("/ready").body()).contains("\"phase\":\"not-in-a-cluster\"");
-        health.watch(N1, () -> Optional.of(new NothingServed()));
+        health.watch(N1, () -> Optional.of(new NothingServed()), Optional::empty);
         HttpResponse<String> ready = get("/ready");
         assertThat(ready.statusCode()).isEqualTo(200);
         assertThat(ready.headers().firstValue("Content-Type")).hasValue("application/json; charset=utf-8");

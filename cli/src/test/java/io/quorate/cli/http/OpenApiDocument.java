@@ -50,8 +50,12 @@ final class OpenApiDocument {
 
     /** Returns all routes of a node's main port, by method and path as the document writes them. */
     static Map<String, HttpRoute> routes() {
-        HealthCheck health = new HealthCheck(new NodeId("n1"), () -> CompletableFuture.completedFuture(Optional.empty()));
-        List<HttpRoute> own = NodeRoutes.of(health, new MetricsPage(new MetricRegistry(), health, MetricsLevel.FULL, Optional::empty, Optional.empty()), WalEndpoint.CLOSED);
+        HealthCheck health =
+                new HealthCheck(new NodeId("n1"), () -> CompletableFuture.completedFuture(Optional.empty()));
+        List<HttpRoute> own = NodeRoutes.of(
+                health,
+                new MetricsPage(new MetricRegistry(), health, MetricsLevel.FULL, Optional::empty, Optional.empty()),
+                WalEndpoint.CLOSED);
         return Stream.concat(own.stream(), new ClusterApi(HeapShares.ofJvm()).routes().stream())
                 .collect(Collectors.toMap(
                         route -> route.method() + " " + route.path().replace("...", ""), route -> route));

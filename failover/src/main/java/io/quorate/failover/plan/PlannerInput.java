@@ -12,5 +12,4 @@ public record PlannerInput(
         FailoverLedger ledger,
         ClusterInventory cluster,
         HealthReport health,
-        boolean shortOfCpu) {
-}
+        boolean shortOfCpu) {}

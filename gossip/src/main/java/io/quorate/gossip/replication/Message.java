@@ -25,8 +25,7 @@ public sealed interface Message {
             VersionVector durable,
             VersionVector accepted,
             VersionVector awaited)
-            implements Message {
-    }
+            implements Message {}
 
     /** New batches of the sender, which are on its disk. */
     record Push(List<WriteBatch> batches) implements Message {

@@ -133,7 +133,10 @@ class ReplicaLoopTest {
     }
 
     private void report(Origin from, VersionVector has) {
-        receive(from, System.currentTimeMillis(), new Message.Status(0, true, VersionVector.EMPTY, has, has, has, VersionVector.EMPTY));
+        receive(
+                from,
+                System.currentTimeMillis(),
+                new Message.Status(0, true, VersionVector.EMPTY, has, has, has, VersionVector.EMPTY));
     }
 
     private void pushFromC(long aheadMillis) {

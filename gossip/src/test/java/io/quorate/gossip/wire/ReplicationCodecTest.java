@@ -33,7 +33,8 @@ class ReplicationCodecTest {
             A,
             B,
             List.of(
-                    new Message.Status(1, true, VersionVector.EMPTY, ONE, TWO, TWO.with(BATCH.lastDot()), VersionVector.EMPTY),
+                    new Message.Status(
+                            1, true, VersionVector.EMPTY, ONE, TWO, TWO.with(BATCH.lastDot()), VersionVector.EMPTY),
                     new Message.Push(List.of(BATCH)),
                     new Message.Pull(7, ONE),
                     new Message.Range(7, new LogRange(List.of(BATCH), true)),
@@ -50,7 +51,8 @@ class ReplicationCodecTest {
     @Test
     void anAwaitedReplicaIsEncodedAsWritesThatHaveYetToArrive() {
         Message awaiting = new Message.Status(2, true, ONE, TWO, TWO, TWO, VersionVector.of(new Dot(B, 5)));
-        Message asRelease02SeesIt = new Message.Status(2, true, ONE, TWO, TWO, TWO.with(new Dot(B, (1L << 60) + 5)), VersionVector.EMPTY);
+        Message asRelease02SeesIt =
+                new Message.Status(2, true, ONE, TWO, TWO, TWO.with(new Dot(B, (1L << 60) + 5)), VersionVector.EMPTY);
 
         assertThat(encode(awaiting)).isEqualTo(encode(asRelease02SeesIt));
         assertThat(ReplicationCodec.decode(encode(awaiting)).messages()).containsExactly(awaiting);

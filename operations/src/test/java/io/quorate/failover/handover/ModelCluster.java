@@ -88,7 +88,8 @@ final class ModelCluster {
             shards.put(
                     name,
                     new ModelShard(
-                            new ShardDescriptor(id, name, new Generation(generation), "kv", 1, standby, voters, Consensus.RAFT),
+                            new ShardDescriptor(
+                                    id, name, new Generation(generation), "kv", 1, standby, voters, Consensus.RAFT),
                             hasTickets));
         }
         return shards.get(name);

@@ -136,7 +136,15 @@ final class ModelShard {
     ModelShard recovered(int kept) {
         log.forgetLastChecksum();
         ModelShard next = new ModelShard(
-                new ShardDescriptor(descriptor.cluster(), id, descriptor.generation().recovered(), "kv", 1, descriptor.standby(), peers, Consensus.RAFT),
+                new ShardDescriptor(
+                        descriptor.cluster(),
+                        id,
+                        descriptor.generation().recovered(),
+                        "kv",
+                        1,
+                        descriptor.standby(),
+                        peers,
+                        Consensus.RAFT),
                 hasTickets,
                 FollowedLog.load(log.drainChange().orElseThrow()));
         entries.subList(0, kept).forEach(next::write);
@@ -293,6 +301,42 @@ final class ModelShard {
 
     ReplicaStatus status() {
         Peer leader = peers.get(0);
-        return new ReplicaStatus(id, descriptor.application(), descriptor.generation(), "", Optional.of(descriptor), leader.id(), Optional.of(leader.id()), true, 1, entries.size(), 0, 0, 0, Optional.empty(), Optional.empty(), peers, true, Optional.empty(), guard != Guard.NONE, Optional.empty(), Optional.of(log.isStandby()), Optional.of(false), Optional.of(history().life()), Optional.of(history().encode()), log.standing().fork(), false, List.of(), 0, 0, leader.address(), "", false, Optional.empty(), Optional.empty(), Optional.empty(), 0);
+        return new ReplicaStatus(
+                id,
+                descriptor.application(),
+                descriptor.generation(),
+                "",
+                Optional.of(descriptor),
+                leader.id(),
+                Optional.of(leader.id()),
+                true,
+                1,
+                entries.size(),
+                0,
+                0,
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                peers,
+                true,
+                Optional.empty(),
+                guard != Guard.NONE,
+                Optional.empty(),
+                Optional.of(log.isStandby()),
+                Optional.of(false),
+                Optional.of(history().life()),
+                Optional.of(history().encode()),
+                log.standing().fork(),
+                false,
+                List.of(),
+                0,
+                0,
+                leader.address(),
+                "",
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                0);
     }
 }

@@ -49,7 +49,13 @@ class RejoinPlanTest {
     private static RejoinPlan plan(List<Peer> members, Vacancy... vacancies) {
         ClusterId cluster = ClusterId.parse(new UUID(1, 2).toString());
         ShardDescriptor former = new ShardDescriptor(cluster, new ShardId("s"), Generation.FIRST, "kv", members);
-        return new RejoinPlan(former, 3, List.of(vacancies), new RejoinReport(Optional.of("/f"), 0, true, false, 1, Optional.empty()), List.of(), Optional.empty());
+        return new RejoinPlan(
+                former,
+                3,
+                List.of(vacancies),
+                new RejoinReport(Optional.of("/f"), 0, true, false, 1, Optional.empty()),
+                List.of(),
+                Optional.empty());
     }
 
     @Test

@@ -40,15 +40,7 @@ public final class HealthCheck {
      * From now on the node has started.
      *
      * @param shards what it serves; empty while it is in no cluster
-     */
-    public void watch(PeerId peer, Supplier<Optional<? extends ShardDirectory>> shards) {
-        watch(peer, shards, Optional::empty);
-    }
-
-    /**
-     * The same for a node that can be out of service.
-     *
-     * @param problem why it is, if it is
+     * @param problem why it is out of service, if it is
      */
     public void watch(
             PeerId peer, Supplier<Optional<? extends ShardDirectory>> shards, Supplier<Optional<String>> problem) {

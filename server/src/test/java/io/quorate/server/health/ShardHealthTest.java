@@ -118,7 +118,8 @@ class ShardHealthTest {
                         BOTH,
                         LogVersions.FIRST,
                         Optional.of(text),
-                        Optional.of(kind));
+                        Optional.of(kind),
+                        0);
                 assertThat(judge(status).ready())
                         .as("%s: %s", kind, text)
                         .isEqualTo(kind == ReplicaProblem.Kind.WARNING || kind == ReplicaProblem.Kind.DISPUTED);
@@ -137,14 +138,35 @@ class ShardHealthTest {
     void aNodeIsReadyOnlyWhileItServesAndAllShardsAre() {
         ShardHealth good = judge(status(Optional.of(N2), 5, 5, BOTH, Optional.empty()));
         ShardHealth bad = judge(status(Optional.empty(), 5, 5, BOTH, Optional.empty()));
-        assertThat(new NodeHealth(N1.node(), Optional.of(N1), NodePhase.SERVING, List.of(good), Map.of(), Optional.empty()).ready())
+        assertThat(new NodeHealth(
+                                N1.node(),
+                                Optional.of(N1),
+                                NodePhase.SERVING,
+                                List.of(good),
+                                Map.of(),
+                                Optional.empty())
+                        .ready())
                 .isTrue();
-        assertThat(new NodeHealth(N1.node(), Optional.of(N1), NodePhase.SERVING, List.of(good, bad), Map.of(), Optional.empty()).ready())
+        assertThat(new NodeHealth(
+                                N1.node(),
+                                Optional.of(N1),
+                                NodePhase.SERVING,
+                                List.of(good, bad),
+                                Map.of(),
+                                Optional.empty())
+                        .ready())
                 .isFalse();
-        assertThat(new NodeHealth(N1.node(), Optional.of(N1), NodePhase.DRAINING, List.of(good), Map.of(), Optional.empty()).ready())
+        assertThat(new NodeHealth(
+                                N1.node(),
+                                Optional.of(N1),
+                                NodePhase.DRAINING,
+                                List.of(good),
+                                Map.of(),
+                                Optional.empty())
+                        .ready())
                 .isFalse();
-        NodeHealth unreadable =
-                new NodeHealth(N1.node(), Optional.of(N1), NodePhase.SERVING, List.of(good), Map.of("t", "closed"), Optional.empty());
+        NodeHealth unreadable = new NodeHealth(
+                N1.node(), Optional.of(N1), NodePhase.SERVING, List.of(good), Map.of("t", "closed"), Optional.empty());
         assertThat(unreadable.ready()).isFalse();
         assertThat(unreadable.healthy()).isFalse();
         assertThat(unreadable.toJson()).contains("\"shard\":\"t\"", "\"problems\":[\"closed\"]");

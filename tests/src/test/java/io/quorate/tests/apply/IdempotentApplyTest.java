@@ -227,7 +227,8 @@ class IdempotentApplyTest {
 
     private static void checkApplier(Reference expected, List<Step> steps, StateStoreFactory stores, Path directory) {
         try (StoreLife life = new StoreLife(stores, directory)) {
-            StoreEntryApplier applier = new StoreEntryApplier(life.store(), new KvApplication(), LIMITS, LogVersions.FIRST);
+            StoreEntryApplier applier =
+                    new StoreEntryApplier(life.store(), new KvApplication(), LIMITS, LogVersions.FIRST);
             for (Step step : steps) {
                 switch (step.what()) {
                     case APPLY -> deliver(applier, expected, 0, step.size());

@@ -362,7 +362,8 @@ class OwnStateStoreTest {
                 List.of(LogRecord.sessionless(EntryKind.PROMOTE, FollowedLog.promotion(new UUID(5, 6), false))));
         for (Run later : List.of(new Run(run.save(), false), standby)) {
             assertThat(later.machine.timers().pending()).isOne();
-            List<LogRecord> due = StoredTimers.due(later.store.view(Keyspace.SYSTEM), 1, SliceLimits.DEFAULT);
+            List<LogRecord> due =
+                    StoredTimers.due(later.store.view(Keyspace.SYSTEM), 1, SliceLimits.DEFAULT, timer -> true);
             next(later.machine, due);
             next(later.machine, due);
             assertThat(later.read()).startsWith("+t@");

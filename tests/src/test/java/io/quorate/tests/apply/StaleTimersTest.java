@@ -96,7 +96,7 @@ class StaleTimersTest {
         }
 
         LogRecord firing() {
-            return StoredTimers.due(store.view(Keyspace.SYSTEM), 100, SliceLimits.DEFAULT)
+            return StoredTimers.due(store.view(Keyspace.SYSTEM), 100, SliceLimits.DEFAULT, timer -> true)
                     .get(0);
         }
     }

@@ -115,7 +115,7 @@ class TimersAndFencesTest {
         }
 
         List<LogRecord> dueAt(long millis) {
-            return StoredTimers.due(store.view(Keyspace.SYSTEM), millis, SliceLimits.DEFAULT);
+            return StoredTimers.due(store.view(Keyspace.SYSTEM), millis, SliceLimits.DEFAULT, timer -> true);
         }
 
         boolean hasKey() {
@@ -346,7 +346,8 @@ class TimersAndFencesTest {
         List<LogEntry> log = List.of(whole.entries.get(0), promotion);
         standby.commit(LogRecord.sessionless(
                 EntryKind.SHIPPED, new ShippedEntries(LogHistory.of(GROUP), 0, log).encode(Compression.NONE)));
-        new StoreEntryApplier(whole.store, whole.application, SessionLimits.FEATURE_LEVEL_1, LogVersions.FIRST).apply(List.of(promotion));
+        new StoreEntryApplier(whole.store, whole.application, SessionLimits.FEATURE_LEVEL_1, LogVersions.FIRST)
+                .apply(List.of(promotion));
 
         String share = "0004" + "00026d00" + "026d0001";
         assertThat(hex(share("m", true).encode())).isEqualTo("010001" + share);

@@ -7,6 +7,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.segment.LogDump;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -28,7 +29,7 @@ final class SlotAudit {
         Lsn[] next = {slotCreated.next()};
         // by the entry since which slots have needed the log without a break
         Path log = data.resolve("committed").resolve(group.toString()).resolve(slotCreated.toString());
-        LogDump.run(Directory.onDisk(log), next[0], entry -> {
+        LogDump.run(Directory.onDisk(log), next[0], Instant.MIN, entry -> {
             assertThat(entry.lsn()).as("next entry in %s", log).isEqualTo(next[0]);
             kept.put(entry.lsn(), entry.payload().utf8());
             next[0] = entry.lsn().next();

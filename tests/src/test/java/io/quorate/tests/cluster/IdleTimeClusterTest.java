@@ -84,9 +84,12 @@ class IdleTimeClusterTest {
                         config -> config.withWallClock(() -> Instant.now().plus(ahead.get())))
                 .using(Consensus.of(engine));
         shard = cluster.found(nodes, "s1", "dating");
-        peers = new GrpcPeerCalls(cluster.id(), PATIENCE, address -> NettyChannelBuilder.forTarget(address)
-                .usePlaintext()
-                .build(), new AddressBook(), Optional.empty());
+        peers = new GrpcPeerCalls(
+                cluster.id(),
+                PATIENCE,
+                address -> NettyChannelBuilder.forTarget(address).usePlaintext().build(),
+                new AddressBook(),
+                Optional.empty());
         cluster.onLeader(shard, leader -> leader.raiseVersions(new LogVersions(VersionSupport.OWNERSHIP, 1), PATIENCE));
     }
 

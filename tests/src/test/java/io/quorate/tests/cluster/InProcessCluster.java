@@ -98,7 +98,8 @@ public final class InProcessCluster implements AutoCloseable {
 
     /** The same for a shard that is to follow another one. */
     public ShardDescriptor foundStandby(int nodes, String shard, String application) {
-        return openEverywhere(new ShardDescriptor(cluster, new ShardId(shard), Generation.FIRST, application, 1, true, startAll(nodes), Consensus.RAFT));
+        return openEverywhere(new ShardDescriptor(
+                cluster, new ShardId(shard), Generation.FIRST, application, 1, true, startAll(nodes), Consensus.RAFT));
     }
 
     /** Bootstraps a shard on the first nodes of those that {@link #startAll} started, so that tests can share a cluster. */
@@ -167,8 +168,12 @@ public final class InProcessCluster implements AutoCloseable {
                 ApplicationCatalog.of(applications.apply(node)));
         RatisSettings patient = config.raft().withElectionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(2));
         try {
-            RatisShardHost host =
-                    new RatisShardHost(tuning.apply(config.withRaft(patient)), shards -> services(node, shards), Optional.empty(), Periods.REAL, HeapShares.ofJvm());
+            RatisShardHost host = new RatisShardHost(
+                    tuning.apply(config.withRaft(patient)),
+                    shards -> services(node, shards),
+                    Optional.empty(),
+                    Periods.REAL,
+                    HeapShares.ofJvm());
             running.put(node, host);
             return host;
         } catch (IOException e) {
@@ -181,7 +186,13 @@ public final class InProcessCluster implements AutoCloseable {
         ClientService clients = new ClientService(self, shards, ShardLocator.neighbours(shards), StreamLimits.DEFAULT);
         QuorateServices services = new QuorateServices(
                 clients,
-                new ShipService(shards, StreamLimits.DEFAULT, shards.preloads()::take, shard -> List.of(), Optional.empty(), (standby, record) -> Optional.empty()),
+                new ShipService(
+                        shards,
+                        StreamLimits.DEFAULT,
+                        shards.shards().preloads()::take,
+                        shard -> List.of(),
+                        Optional.empty(),
+                        (standby, record) -> Optional.empty()),
                 new ChunkService(self, new NodeChunks(directory(node).resolve("chunks"), 0)),
                 (operation, json, principal) -> CompletableFuture.failedFuture(
                         new AdminException("UNKNOWN_OPERATION", "no operators here: " + operation)));

@@ -61,7 +61,7 @@ class PreloadTest {
     }
 
     private Optional<ShipAnswer> send(String node, LogRecord record) {
-        return cluster.host(node).preloads().take(new ShipRequest(SHARD, 0, Lsn.ZERO, record));
+        return cluster.host(node).shards().preloads().take(new ShipRequest(SHARD, 0, Lsn.ZERO, record));
     }
 
     private Optional<String> seal(String node, ShardDescriptor shard, LogRecord... records) throws IOException {
@@ -69,7 +69,7 @@ class PreloadTest {
         for (LogRecord record : records) {
             assertThat(send(node, record).orElseThrow().refusal()).isEmpty();
         }
-        return Optional.of(cluster.host(node).preloads().seal(shard));
+        return Optional.of(cluster.host(node).shards().preloads().seal(shard));
     }
 
     private RatisShardHost restart(String node) {
@@ -166,7 +166,7 @@ class PreloadTest {
                         .refusal())
                 .contains(RejectReason.INVALID);
         ShipRequest ofAPrimary = new ShipRequest(SHARD, 3, 0, Lsn.ZERO, MadeUpLog.shipped(6, 9), false);
-        assertThat(cluster.host("n1").preloads().take(ofAPrimary)).isEmpty();
+        assertThat(cluster.host("n1").shards().preloads().take(ofAPrimary)).isEmpty();
         assertThat(seal("n1", shard)).isEqualTo(five);
 
         reserve.set(Long.MAX_VALUE / 2);

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.raft.EntryMark;
-import io.quorate.statemachine.raft.ParkedEntry;
 import io.quorate.statemachine.raft.sync.AppliedBound;
 import io.quorate.statemachine.raft.sync.CommittedFloor;
+import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.statemachine.shard.apply.SkipRefusedException;
+import io.quorate.statemachine.shard.health.HaltedEntry;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -78,10 +78,10 @@ class SkipReplayTest {
                     .lsn();
             String node = cluster.awaitLeader(shard);
             cluster.shard(node, shard).checkpoint(PATIENCE).join();
-            EntryMark skipped = new EntryMark(applied, 1, EntryMark.State.SKIPPED, 0);
+            SkipMark skipped = new SkipMark(applied, 1, SkipMark.State.SKIPPED, 0);
 
             for (int i = 0; i < 2; i++) {
-                assertThatThrownBy(() -> cluster.host(node).settleEntry(shard.groupId(), skipped))
+                assertThatThrownBy(() -> cluster.host(node).shards().settleEntry(shard.groupId(), skipped))
                         .isInstanceOfSatisfying(SkipRefusedException.class, refusal -> assertThat(refusal.kind())
                                 .isEqualTo(SkipRefusedException.Kind.DIVERGED));
                 assertDiverged(cluster.shard(node, shard));
@@ -140,7 +140,7 @@ class SkipReplayTest {
     @Test
     void whatWasAppliedBeforeAPowerLossIsNotHeldAlsoWhereItCannotBeAppliedAgain() throws IOException {
         parkAtWhatWasApplied(SkipReplayTest::losePower, (cluster, shard, poison) -> assertThatThrownBy(
-                        () -> cluster.host("n1").holdEntry(shard.groupId(), poison, 1))
+                        () -> cluster.host("n1").shards().holdEntry(shard.groupId(), poison, 1))
                 .isInstanceOf(SkipRefusedException.class)
                 .hasMessageContaining("it may have applied it"));
     }
@@ -150,7 +150,7 @@ class SkipReplayTest {
     @RaftOnly("only Raft has a floor")
     void withoutTheNoteOfAnotherBootTheFloorThatIsLeftLetsItBeHeld() throws IOException {
         parkAtWhatWasApplied(SkipReplayTest::loseFloor, (cluster, shard, poison) -> assertThat(
-                        cluster.host("n1").holdEntry(shard.groupId(), poison, 1))
+                        cluster.host("n1").shards().holdEntry(shard.groupId(), poison, 1))
                 .isPresent());
     }
 
@@ -206,8 +206,11 @@ class SkipReplayTest {
             losePower(current, earlier);
             cluster.start("n1");
             awaitParked(cluster.shard("n1", shard));
-            assertThat(cluster.host("n1").holdEntry(shard.groupId(), poison, 1)).isPresent();
-            cluster.host("n1").settleEntry(shard.groupId(), new EntryMark(poison, 1, EntryMark.State.RELEASED, 0));
+            assertThat(cluster.host("n1").shards().holdEntry(shard.groupId(), poison, 1))
+                    .isPresent();
+            cluster.host("n1")
+                    .shards()
+                    .settleEntry(shard.groupId(), new SkipMark(poison, 1, SkipMark.State.RELEASED, 0));
 
             fails.set(false);
             cluster.stop("n1");
@@ -220,7 +223,7 @@ class SkipReplayTest {
             losePower(current, earlier);
             cluster.start("n1");
             awaitParked(cluster.shard("n1", shard));
-            assertThatThrownBy(() -> cluster.host("n1").holdEntry(shard.groupId(), poison, 2))
+            assertThatThrownBy(() -> cluster.host("n1").shards().holdEntry(shard.groupId(), poison, 2))
                     .isInstanceOf(SkipRefusedException.class)
                     .hasMessageContaining("it may have applied it");
         }
@@ -238,24 +241,28 @@ class SkipReplayTest {
             Lsn poison = before.next();
             cluster.leader(shard).append(record("poison"), WriteConcern.MAJORITY, Duration.ofSeconds(1));
             assertThat(awaitParked(cluster.shard("n1", shard))).contains("failed at entry " + poison);
-            assertThatThrownBy(() -> cluster.host("n1").holdEntry(shard.groupId(), before, 1))
+            assertThatThrownBy(() -> cluster.host("n1").shards().holdEntry(shard.groupId(), before, 1))
                     .isInstanceOf(SkipRefusedException.class)
                     .hasMessageContaining("has applied entry " + before);
-            ParkedEntry parked =
-                    cluster.host("n1").holdEntry(shard.groupId(), poison, 1).orElseThrow();
+            HaltedEntry parked = cluster.host("n1")
+                    .shards()
+                    .holdEntry(shard.groupId(), poison, 1)
+                    .orElseThrow();
             assertThat(parked.lsn()).isEqualTo(poison);
 
             cluster.stop("n1");
             cluster.start("n1");
             assertThat(awaitParked(cluster.shard("n1", shard))).contains("entry " + poison + " is held");
             assertThat(cluster.host("n1")
+                            .shards()
                             .holdEntry(shard.groupId(), poison, 1)
                             .orElseThrow()
                             .checksum())
                     .isEqualTo(parked.checksum());
 
             cluster.host("n1")
-                    .settleEntry(shard.groupId(), new EntryMark(poison, 1, EntryMark.State.SKIPPED, parked.checksum()));
+                    .shards()
+                    .settleEntry(shard.groupId(), new SkipMark(poison, 1, SkipMark.State.SKIPPED, parked.checksum()));
             Lsn behind = ((Committed) Awaitility.await("it goes on")
                             .atMost(PATIENCE)
                             .until(

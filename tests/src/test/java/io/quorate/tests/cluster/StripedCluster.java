@@ -142,7 +142,15 @@ final class StripedCluster implements AutoCloseable {
         pass(minutes);
         for (HostedShard member : members()) {
             StripeKeeper keeper = keepers.computeIfAbsent(
-                    member, own -> new StripeKeeper(new Watched(), () -> List.of(own), () -> List.of(own), () -> {}, loss -> {}, nanos::get, threads));
+                    member,
+                    own -> new StripeKeeper(
+                            new Watched(),
+                            () -> List.of(own),
+                            () -> List.of(own),
+                            () -> {},
+                            loss -> {},
+                            nanos::get,
+                            threads));
             keeper.keep();
             keeper.check();
         }

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -69,7 +70,7 @@ class ConcurrentMemberChangesTest {
     private static List<Step> plan(ClusterTopology.Look seen, ShardId shard, NodeId one, NodeId other) {
         Topology.Shard form = new Topology.Shard(
                 Optional.empty(), false, 2, Map.of(one, Role.VOTER, other, Role.VOTER), Optional.empty());
-        return Plan.steps(seen.topology(), new Topology(Map.of(), Map.of(shard, form), Map.of()));
+        return Plan.steps(seen.topology(), new Topology(Map.of(), Map.of(shard, form), Map.of()), Set.of());
     }
 
     /** A caller that lets the rival act once, when it first reports a line with this text. */

@@ -24,7 +24,9 @@ class DataDirectoryTest {
 
     private QuorateNode start(String name, Path data) throws IOException {
         int port = LoopbackPorts.pick(1).get(0);
-        return QuorateNode.builder(name, "127.0.0.1:" + port, data).stores(stores).start();
+        return QuorateNode.builder(name, "127.0.0.1:" + port, data)
+                .stores(stores)
+                .start();
     }
 
     @Test

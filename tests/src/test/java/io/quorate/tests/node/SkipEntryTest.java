@@ -15,8 +15,8 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.node.TypedAdmin;
-import io.quorate.statemachine.raft.EntryMark;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
@@ -133,9 +133,9 @@ class SkipEntryTest extends PoisonedShard {
     }
 
     private static List<Lsn> skipsKnownTo(QuorateNode node, UUID group) {
-        return node.host().orElseThrow().entryMarks(group).stream()
-                .filter(mark -> mark.state() == EntryMark.State.SKIPPED)
-                .map(EntryMark::lsn)
+        return node.host().orElseThrow().shards().entryMarks(group).stream()
+                .filter(mark -> mark.state() == SkipMark.State.SKIPPED)
+                .map(SkipMark::lsn)
                 .toList();
     }
 
@@ -198,7 +198,7 @@ class SkipEntryTest extends PoisonedShard {
             assertRefused(admin, mistyped, "no replica is halted at entry " + mistyped, "n2 is not halted");
             for (String node : List.of("n1", "n2", "n3")) {
                 UUID group = replica(node).descriptor().groupId();
-                assertThat(nodes.host(node).entryMarks(group)).isEmpty();
+                assertThat(nodes.host(node).shards().entryMarks(group)).isEmpty();
             }
             commit(client.shard(SHARD), "goes on");
             commit(client.shard(SHARD), "and on");

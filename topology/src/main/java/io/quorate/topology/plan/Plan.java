@@ -24,16 +24,8 @@ public final class Plan {
      * The steps that make a cluster what is wanted. What is not named there stays as it is; of a shard that is, the members are those
      * named, and no others.
      *
+     * @param silent nodes that do not answer. They leave a shard before others do, since its majority cannot count on them
      * @throws IllegalArgumentException if it cannot be had in steps that are safe; says which, and what to do
-     */
-    public static List<Step> steps(Topology now, Topology wanted) {
-        return steps(now, wanted, Set.of());
-    }
-
-    /**
-     * The same where some nodes do not answer. Those leave a shard before others do, since its majority cannot count on them.
-     *
-     * @throws IllegalArgumentException likewise
      */
     public static List<Step> steps(Topology now, Topology wanted, Set<NodeId> silent) {
         List<Step> steps = new ArrayList<>();

@@ -53,7 +53,7 @@ class PlanTest {
     }
 
     private static List<String> plan(Topology now, Topology wanted) {
-        return Plan.steps(now, wanted).stream().map(Step::toString).toList();
+        return Plan.steps(now, wanted, Set.of()).stream().map(Step::toString).toList();
     }
 
     @Test
@@ -163,26 +163,27 @@ class PlanTest {
     @Test
     void whatCannotBeHadIsRefusedWithWhatToDo() {
         Topology now = with(shard(1, 2, 3));
-        assertThatThrownBy(() -> Plan.steps(now, with(shard(1, 2, 9)))).hasMessageContaining("no node n9");
-        assertThatThrownBy(() ->
-                        Plan.steps(now, with(new Shard(Optional.of("log"), false, 3, Map.of(), Optional.empty()))))
+        assertThatThrownBy(() -> Plan.steps(now, with(shard(1, 2, 9)), Set.of()))
+                .hasMessageContaining("no node n9");
+        assertThatThrownBy(() -> Plan.steps(
+                        now, with(new Shard(Optional.of("log"), false, 3, Map.of(), Optional.empty())), Set.of()))
                 .hasMessageContaining("name a new shard for log");
         Optional<Redundancy> mirrored = Optional.of(Redundancy.parse("raid1:2"));
-        assertThatThrownBy(() -> Plan.steps(now, with(new Shard(KV, true, 3, Map.of(), mirrored))))
+        assertThatThrownBy(() -> Plan.steps(now, with(new Shard(KV, true, 3, Map.of(), mirrored)), Set.of()))
                 .hasMessageContaining("is a standby");
         ShardId more = new ShardId("more");
         Shard wide6 = new Shard(Optional.empty(), false, 6, Map.of(), Optional.empty());
-        assertThatThrownBy(() -> Plan.steps(now, new Topology(Map.of(), Map.of(more, wide6), Map.of())))
+        assertThatThrownBy(() -> Plan.steps(now, new Topology(Map.of(), Map.of(more, wide6), Map.of()), Set.of()))
                 .hasMessageContaining("6 voters, and the cluster has 5 nodes");
-        assertThatThrownBy(() -> Plan.steps(now, with(new Shard(KV, false, 5, Map.of(), Optional.empty()))))
+        assertThatThrownBy(() -> Plan.steps(now, with(new Shard(KV, false, 5, Map.of(), Optional.empty())), Set.of()))
                 .hasMessageContaining("name the nodes");
-        assertThatThrownBy(() -> Plan.steps(now, with(shard(Map.of(node(3), Role.OBSERVER), 1, 2))))
+        assertThatThrownBy(() -> Plan.steps(now, with(shard(Map.of(node(3), Role.OBSERVER), 1, 2)), Set.of()))
                 .hasMessageContaining("take it out first");
         Redundancy wide = Redundancy.parse("raid6:4+2");
-        assertThatThrownBy(() -> Plan.steps(now, with(new Shard(KV, false, 3, Map.of(), Optional.of(wide)))))
+        assertThatThrownBy(() -> Plan.steps(now, with(new Shard(KV, false, 3, Map.of(), Optional.of(wide))), Set.of()))
                 .hasMessageContaining("needs 6 nodes, and the cluster has 5");
         Optional<Route> nowhere = Optional.of(new HashRing(List.of(new ShardId("x"))));
-        assertThatThrownBy(() -> Plan.steps(now, new Topology(Map.of(), Map.of(), Map.of("r", nowhere))))
+        assertThatThrownBy(() -> Plan.steps(now, new Topology(Map.of(), Map.of(), Map.of("r", nowhere)), Set.of()))
                 .hasMessageContaining("route r names shard x");
     }
 

@@ -294,13 +294,9 @@ public final class Archive {
      * Puts small pieces of the log together, where there are many: so the manifest stays short however often entries are written.
      *
      * @param name of the object, which nobody else takes
+     * @param damaged pieces that stay as they are
      * @return false if somebody else changed the archive meanwhile
      */
-    public boolean merge(String name) throws IOException {
-        return merge(name, Set.of());
-    }
-
-    /** As {@link #merge(String)}, but leaves some pieces as they are. */
     public boolean merge(String name, Set<ArchivePiece> damaged) throws IOException {
         List<ArchivePiece> parts = manifest.without(damaged).smallNeighbours(MANY_PIECES, SMALL_BYTES, MERGED_BYTES);
         if (parts.isEmpty()) {

@@ -51,34 +51,6 @@ public record LogStatus(
         }
     }
 
-    /** Creates the status of a replica that is not catching up. */
-    public LogStatus(
-            PeerId self,
-            Optional<PeerId> leader,
-            long epoch,
-            Lsn applied,
-            long appliedIndex,
-            long committedIndex,
-            long receivedBytes,
-            List<Peer> peers,
-            LogVersions versions,
-            Optional<String> health,
-            Optional<ReplicaProblem.Kind> problemKind) {
-        this(
-                self,
-                leader,
-                epoch,
-                applied,
-                appliedIndex,
-                committedIndex,
-                receivedBytes,
-                peers,
-                versions,
-                health,
-                problemKind,
-                0);
-    }
-
     /** Creates a status whose problem, if it has one, is classified by the messages of release 0.3. */
     public LogStatus(
             PeerId self,
@@ -102,7 +74,8 @@ public record LogStatus(
                 peers,
                 versions,
                 health,
-                health.map(LegacyMessages::kindOf));
+                health.map(LegacyMessages::kindOf),
+                0);
     }
 
     /** Returns what is wrong with the replica, with its kind. */

@@ -30,14 +30,10 @@ public final class LogDump {
     /**
      * Passes entries on, in order.
      *
+     * @param since earlier entries are left out. Of a sealed segment that ends before it only the footer is read
      * @param visitor says whether to go on
      * @throws SegmentDamagedException where one is not intact, behind those that are; a torn tail is the end of the log
      */
-    public static void run(Directory directory, Lsn from, Predicate<LogEntry> visitor) throws IOException {
-        run(directory, from, Instant.MIN, visitor);
-    }
-
-    /** The same without entries before a time. Of a sealed segment that ends before it only the footer is read. */
     public static void run(Directory directory, Lsn from, Instant since, Predicate<LogEntry> visitor)
             throws IOException {
         LogDump dump = new LogDump(directory, from.value(), since, visitor);

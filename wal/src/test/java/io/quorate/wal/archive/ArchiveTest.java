@@ -24,6 +24,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -194,9 +195,10 @@ class ArchiveTest {
             }
             if (lsn == 256) {
                 mount.missOnePut();
-                assertThatThrownBy(() -> archive.merge("missed")).hasMessageContaining("log/missed is not in");
+                assertThatThrownBy(() -> archive.merge("missed", Set.of()))
+                        .hasMessageContaining("log/missed is not in");
             }
-            assertThat(archive.merge("m" + lsn)).isTrue();
+            assertThat(archive.merge("m" + lsn, Set.of())).isTrue();
         }
         assertThat(archive.manifest().pieces()).hasSize(2 + pieces - 256);
         assertThat(archive.manifest().holes()).isEmpty();

@@ -15,6 +15,7 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -105,7 +106,11 @@ class SegmentFilesTest {
             ArabicNames.rename(path.resolve(name));
         }
         List<String> dumped = new ArrayList<>();
-        LogDump.run(directory, new Lsn(1), entry -> dumped.add(entry.payload().utf8()));
+        LogDump.run(
+                directory,
+                new Lsn(1),
+                Instant.MIN,
+                entry -> dumped.add(entry.payload().utf8()));
         assertThat(dumped).isEqualTo(payloads("old", 1, LAST));
         assertThat(LogRepair.plan(directory)).isEmpty();
         try (BlockFile file = new EntryPosition(new Lsn(1), 0, 0).open(directory)) {

@@ -12,6 +12,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.UnsupportedVersionException;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -45,7 +46,7 @@ class SegmentFuzzTest {
         disk.create(name).write(content.toArray(), 0, content.length(), 0);
         List<Fuzz.Reading> readers = List.of(
                 () -> LogRepair.plan(disk),
-                () -> LogDump.run(disk, new Lsn(1), entry -> true),
+                () -> LogDump.run(disk, new Lsn(1), Instant.MIN, entry -> true),
                 () -> openAndRead(disk));
         readers.forEach(reader -> Fuzz.readsOrRefuses(reader, IOException.class, UnsupportedVersionException.class));
     }

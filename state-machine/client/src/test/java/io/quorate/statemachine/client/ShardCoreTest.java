@@ -186,8 +186,11 @@ class ShardCoreTest {
     @Test
     void anOrderedAppendThatAFullSessionRefusedIsNotOvertaken() {
         core = new ShardCore("orders", List.of(A, B), SETTINGS.withOrdered(true), new SplittableRandom(1));
-        BatchSequencer log =
-                new BatchSequencer(new WriterSessions(new SessionLimits(1, 2, 1 << 20, 1 << 20, 60_000)), AgreedVersions.first(), Lsn.ZERO, 0);
+        BatchSequencer log = new BatchSequencer(
+                new WriterSessions(new SessionLimits(1, 2, 1 << 20, 1 << 20, 60_000)),
+                AgreedVersions.first(),
+                Lsn.ZERO,
+                0);
         List<String> applied = new ArrayList<>();
         Runnable roundTrip = () -> {
             List<Append> sent = ready(A);

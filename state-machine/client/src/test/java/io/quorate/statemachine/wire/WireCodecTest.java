@@ -127,7 +127,14 @@ class WireCodecTest {
     @Test
     void aThousandAppendsOfOneGroupCostTheirRecordsAndOneHeader() {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.wrap(new byte[256]));
-        WireMessage message = RequestCodec.encode(List.of(new ClientRequest.AppendGroup(1, new ShardId("orders"), Optional.empty(), WriteConcern.MAJORITY, 1000, Collections.nCopies(1000, record), false)));
+        WireMessage message = RequestCodec.encode(List.of(new ClientRequest.AppendGroup(
+                1,
+                new ShardId("orders"),
+                Optional.empty(),
+                WriteConcern.MAJORITY,
+                1000,
+                Collections.nCopies(1000, record),
+                false)));
         assertThat(message.length()).isLessThan(1000 * record.length() + 100);
     }
 

@@ -52,7 +52,12 @@ public final class ShipService implements BindableService {
         LogHistory lastPromotion(ShardId shard);
     }
 
-    /** @param admission returns why a standby must not take a record. It may block */
+    /**
+     * @param preloads take what is for a shard that is not founded yet; empty if there is no such shard
+     * @param members returns the addresses of a shard's members, so that a primary finds a standby that has moved to other nodes
+     * @param notes if empty, notes are refused
+     * @param admission returns why a standby must not take a record. It may block
+     */
     public ShipService(
             ShardDirectory shards,
             StreamLimits limits,

@@ -80,7 +80,10 @@ public final class ShipSeal {
 
     private long forgottenMillis = -1;
 
-    /** @param ownAddresses those for which a request must be signed, so that one for another receiver is refused; empty for any */
+    /**
+     * @param ownAddresses those for which a request must be signed, so that one for another receiver is refused; empty for any
+     * @throws IllegalArgumentException if the key has fewer than {@value #LEAST_KEY_BYTES} bytes
+     */
     public ShipSeal(byte[] key, InstantSource clock, List<String> ownAddresses) {
         if (key.length < LEAST_KEY_BYTES) {
             throw new IllegalArgumentException("a key of " + key.length + " bytes; it needs " + LEAST_KEY_BYTES);

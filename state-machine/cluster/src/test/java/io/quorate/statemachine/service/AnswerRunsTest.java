@@ -56,7 +56,8 @@ class AnswerRunsTest {
         assertThat(AnswerRuns.fold(
                         answers.stream().map(EarlierClients::readable).toList()))
                 .allMatch(response -> response.revisionOffset() == 0)
-                .endsWith(new RejectedRun(5, 1, RejectReason.WRONG_IDENTITY, "elsewhere", Optional.empty(), Optional.empty()));
+                .endsWith(new RejectedRun(
+                        5, 1, RejectReason.WRONG_IDENTITY, "elsewhere", Optional.empty(), Optional.empty()));
     }
 
     @Test

@@ -19,7 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ShipServiceTest {
-    private final ShipService service = new ShipService(new ShardDirectory() {
+    private final ShipService service = new ShipService(
+            new ShardDirectory() {
                 @Override
                 public Optional<HostedShard> find(ShardId shard) {
                     return Optional.empty();
@@ -29,7 +30,12 @@ class ShipServiceTest {
                 public Collection<HostedShard> all() {
                     return List.of();
                 }
-            }, StreamLimits.DEFAULT, request -> Optional.empty(), shard -> List.of(), Optional.empty(), (standby, record) -> Optional.empty());
+            },
+            StreamLimits.DEFAULT,
+            request -> Optional.empty(),
+            shard -> List.of(),
+            Optional.empty(),
+            (standby, record) -> Optional.empty());
 
     private Optional<RejectReason> refusal(EntryKind kind, int lengthAt, int declaredBytes) {
         Bytes payload = Bytes.wrap(

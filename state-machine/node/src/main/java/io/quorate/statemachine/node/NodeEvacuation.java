@@ -46,16 +46,11 @@ public final class NodeEvacuation {
     }
 
     /**
-     * Moves each replica to the least loaded node that keeps the shard's zones apart. The node stays in the cluster with {@link
-     * ChunkUse#NONE}, so that no chunks or replacements come back to it.
+     * Moves each replica to the least loaded node that keeps the shard's zones apart. It prefers the spares, and never chooses the
+     * excluded nodes. The node stays in the cluster with {@link ChunkUse#NONE}, so that no chunks or replacements come back to it.
      *
      * @throws AdminException {@code UNKNOWN_NODE}
      */
-    public EvacuationReport drain() {
-        return drain(Set.of(), Set.of());
-    }
-
-    /** As {@link #drain()}, but prefers the spares as targets for replicas, and never chooses the excluded nodes. */
     public EvacuationReport drain(Set<NodeId> spares, Set<NodeId> excluded) {
         return run(new EvacuationSteps.Order(node, Optional.empty(), spares, excluded, dryRun));
     }

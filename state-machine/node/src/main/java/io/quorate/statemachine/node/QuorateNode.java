@@ -281,7 +281,8 @@ public final class QuorateNode implements AutoCloseable {
             this.bootstrap = extras.bootstrap()
                     .map(plan -> new ClusterBootstrap(plan, directory, config.seeds(), connector, background));
             this.client = new EmbeddedClient(this, config, bootstrap);
-            this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.disk().reserveBytes());
+            this.chunks = new NodeChunks(
+                    directory.path().resolve("chunks"), 2 * config.disk().reserveBytes());
             SetAsideDirectory setAside = new SetAsideDirectory(directory.path());
             MetadataLink metadata = new MetadataLink(new Self(), connector, this::contacts);
             this.outbox = new NoteOutbox(
@@ -700,7 +701,7 @@ public final class QuorateNode implements AutoCloseable {
         return new ShipService(
                 shards,
                 limits(),
-                shards.preloads()::take,
+                shards.shards().preloads()::take,
                 shard -> shards.shards().authority().facts().of(shard).stream()
                         .filter(fact -> !fact.current().containsKey(identity().peer()))
                         .flatMap(fact -> shards.shards().addresses().peers().stream()

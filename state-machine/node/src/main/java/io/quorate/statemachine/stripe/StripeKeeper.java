@@ -108,7 +108,7 @@ public final class StripeKeeper {
         this(nodes, shards, active, sweep, losses, System::nanoTime, threads);
     }
 
-    private StripeKeeper(
+    public StripeKeeper(
             ChunkNodes nodes,
             Supplier<Collection<HostedShard>> shards,
             Supplier<Collection<HostedShard>> active,

@@ -140,7 +140,8 @@ class ServiceStreamTest {
         try (TestCluster cluster = TestCluster.of(1);
                 RawStream stream = new RawStream(cluster.nodes.get(0).address());
                 RawStream foreign = new RawStream(cluster.nodes.get(0).address())) {
-            ClientRequest elsewhere = new AppendGroup(1, new ShardId("elsewhere"), Optional.empty(), WriteConcern.MAJORITY, 1000, List.of(RECORD), false);
+            ClientRequest elsewhere = new AppendGroup(
+                    1, new ShardId("elsewhere"), Optional.empty(), WriteConcern.MAJORITY, 1000, List.of(RECORD), false);
             UUID life = cluster.shards.get(0).descriptor().groupId();
             AppendGroup former = appends(2, Optional.of(new UUID(1, 2)), List.of(RECORD));
             stream.read(10).send(HELLO, elsewhere, former, appends(3, Optional.of(life), List.of(RECORD)));
@@ -213,7 +214,9 @@ class ServiceStreamTest {
                 RawStream stream = new RawStream(cluster.nodes.get(0).address())) {
             int queries = 500;
             List<Bytes> large = Collections.nCopies(queries, Bytes.utf8("bytes 65536"));
-            stream.send(HELLO, new QueryGroup(1, TestCluster.ORDERS, ReadConsistency.EVENTUAL, 10_000, large, Optional.empty()));
+            stream.send(
+                    HELLO,
+                    new QueryGroup(1, TestCluster.ORDERS, ReadConsistency.EVENTUAL, 10_000, large, Optional.empty()));
             stream.read(1000);
             await().until(() -> found(stream) + refused(stream) == queries);
             assertThat(found(stream)).as("32 MB were found").isBetween(1, 100);
@@ -221,7 +224,13 @@ class ServiceStreamTest {
                     .allSatisfy(run -> assertThat(run.reason()).isEqualTo(RejectReason.QUEUE_FULL));
             // once it has read, it is served again
             int before = found(stream);
-            stream.send(new QueryGroup(1 + queries, TestCluster.ORDERS, ReadConsistency.EVENTUAL, 10_000, large.subList(0, 1), Optional.empty()));
+            stream.send(new QueryGroup(
+                    1 + queries,
+                    TestCluster.ORDERS,
+                    ReadConsistency.EVENTUAL,
+                    10_000,
+                    large.subList(0, 1),
+                    Optional.empty()));
             await().until(() -> found(stream) == before + 1);
         }
     }
@@ -235,7 +244,13 @@ class ServiceStreamTest {
                     .send(
                             HELLO,
                             appends(1, half.size()),
-                            new QueryGroup(1 + half.size(), TestCluster.ORDERS, ReadConsistency.EVENTUAL, 10_000, half, Optional.empty()));
+                            new QueryGroup(
+                                    1 + half.size(),
+                                    TestCluster.ORDERS,
+                                    ReadConsistency.EVENTUAL,
+                                    10_000,
+                                    half,
+                                    Optional.empty()));
             isClosed(stream, Status.Code.INVALID_ARGUMENT, "65537 requests is above the limit of 65536");
         }
     }

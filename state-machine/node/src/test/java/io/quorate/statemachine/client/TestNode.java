@@ -70,7 +70,13 @@ final class TestNode implements ShardDirectory, AutoCloseable {
                 .maxInboundMessageSize(limits.maxMessageBytes());
         new QuorateServices(
                         clients,
-                        new ShipService(this, StreamLimits.DEFAULT, request -> Optional.empty(), shard -> List.of(), Optional.empty(), (standby, record) -> Optional.empty()),
+                        new ShipService(
+                                this,
+                                StreamLimits.DEFAULT,
+                                request -> Optional.empty(),
+                                shard -> List.of(),
+                                Optional.empty(),
+                                (standby, record) -> Optional.empty()),
                         new ChunkService(self, NO_CHUNKS),
                         admin)
                 .customize(builder, EnumSet.allOf(GrpcServices.Type.class));

@@ -33,7 +33,21 @@ class NodeBuilderTest {
         NodeConfig config = builder.config(STORES);
 
         assertThat(config.applications().names()).containsExactly("kv", "log");
-        assertThat(config).isEqualTo(new NodeConfig(new NodeId("n1"), ADDRESS, ADDRESS, DATA, STORES, config.applications(), RatisSettings.lan(), new DiskSettings(Duration.ofSeconds(60), 512 << 20, 64 << 20), Optional.empty(), ShippingConfig.NONE, MembershipPreset.LAN, List.of(), Optional.empty()));
+        assertThat(config)
+                .isEqualTo(new NodeConfig(
+                        new NodeId("n1"),
+                        ADDRESS,
+                        ADDRESS,
+                        DATA,
+                        STORES,
+                        config.applications(),
+                        RatisSettings.lan(),
+                        new DiskSettings(Duration.ofSeconds(60), 512 << 20, 64 << 20),
+                        Optional.empty(),
+                        ShippingConfig.NONE,
+                        MembershipPreset.LAN,
+                        List.of(),
+                        Optional.empty()));
     }
 
     @Test
@@ -63,7 +77,20 @@ class NodeBuilderTest {
                 .seeds(seeds);
 
         assertThat(builder.config(STORES))
-                .isEqualTo(new NodeConfig(new NodeId("n1"), ADDRESS, "127.0.0.1:7002", DATA, STORES, catalog, RatisSettings.manyShards(), new DiskSettings(Duration.ofSeconds(5), 6 << 20, 7), Optional.of(tls), shipping, MembershipPreset.WAN, seeds, Optional.empty()));
+                .isEqualTo(new NodeConfig(
+                        new NodeId("n1"),
+                        ADDRESS,
+                        "127.0.0.1:7002",
+                        DATA,
+                        STORES,
+                        catalog,
+                        RatisSettings.manyShards(),
+                        new DiskSettings(Duration.ofSeconds(5), 6 << 20, 7),
+                        Optional.of(tls),
+                        shipping,
+                        MembershipPreset.WAN,
+                        seeds,
+                        Optional.empty()));
     }
 
     @Test

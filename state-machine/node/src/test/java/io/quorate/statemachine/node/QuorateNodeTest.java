@@ -92,12 +92,13 @@ class QuorateNodeTest {
         AtomicBoolean broken = new AtomicBoolean(true);
         try (RocksDbStateStoreFactory stores =
                         new RocksDbStateStoreFactory(new RocksDbMemory(32 << 20, 16 << 20, 4 << 20, 2));
-                QuorateNode node = OpenedNodes.start(QuorateNode.builder("n1", address, directory.resolve("n1")), stores,
-                        (hosting, services) -> {
+                QuorateNode node = OpenedNodes.start(
+                        QuorateNode.builder("n1", address, directory.resolve("n1")), stores, (hosting, services) -> {
                             if (broken.get()) {
                                 throw new UnsatisfiedLinkError("libx.so: failed to map segment");
                             }
-                            return new RatisShardHost(hosting, services, Optional.empty(), Periods.REAL, HeapShares.ofJvm());
+                            return new RatisShardHost(
+                                    hosting, services, Optional.empty(), Periods.REAL, HeapShares.ofJvm());
                         });
                 ClusterAdmin hasty =
                         new ClusterAdmin(List.of(address), Optional.empty(), Duration.ofSeconds(2), line -> {});
@@ -120,7 +121,7 @@ class QuorateNodeTest {
                         new RocksDbStateStoreFactory(new RocksDbMemory(32 << 20, 16 << 20, 4 << 20, 2));
                 AdminClient operator = new AdminClient(Optional.empty())) {
             NodeBuilder builder = QuorateNode.builder("n1", address, directory.resolve("n1"));
- QuorateNode node = OpenedNodes.start(builder, stores, (hosting, services) -> {
+            QuorateNode node = OpenedNodes.start(builder, stores, (hosting, services) -> {
                 holdUp();
                 return new RatisShardHost(hosting, services, Optional.empty(), Periods.REAL, HeapShares.ofJvm());
             });

@@ -48,11 +48,18 @@ class StartingPortTest {
         List<AdminException> whileStarting = new ArrayList<>();
         try (RocksDbStateStoreFactory stores =
                         new RocksDbStateStoreFactory(new RocksDbMemory(32 << 20, 16 << 20, 4 << 20, 2));
-                QuorateNode node = OpenedNodes.start(QuorateNode.builder(name.value(), address, directory), stores,
-                        (hosting, services) -> new RatisShardHost(hosting, host -> {
-                            whileStarting.add(catchThrowableOfType(AdminException.class, this::greet));
-                            return services.apply(host);
-                        }, Optional.empty(), Periods.REAL, HeapShares.ofJvm()))) {
+                QuorateNode node = OpenedNodes.start(
+                        QuorateNode.builder(name.value(), address, directory),
+                        stores,
+                        (hosting, services) -> new RatisShardHost(
+                                hosting,
+                                host -> {
+                                    whileStarting.add(catchThrowableOfType(AdminException.class, this::greet));
+                                    return services.apply(host);
+                                },
+                                Optional.empty(),
+                                Periods.REAL,
+                                HeapShares.ofJvm()))) {
             assertThat(whileStarting).singleElement().matches(AdminClient::isStarting);
             assertThat(whileStarting.get(0).kind())
                     .as("it has not taken the call")

@@ -101,21 +101,8 @@ public record HostConfig(
         return with(raft, disk, other);
     }
 
-    private HostConfig with(
-            RatisSettings raft,
-            DiskSettings disk,
-            InstantSource wallClock) {
+    private HostConfig with(RatisSettings raft, DiskSettings disk, InstantSource wallClock) {
         return new HostConfig(
-                cluster,
-                self,
-                address,
-                dataDirectory,
-                stores,
-                applications,
-                raft,
-                disk,
-                tls,
-                chunks,
-                wallClock);
+                cluster, self, address, dataDirectory, stores, applications, raft, disk, tls, chunks, wallClock);
     }
 }

@@ -109,7 +109,20 @@ public record RatisSettings(
             long keptBytes,
             BatchLimits batches,
             Duration sendDelay) {
-        this(electionTimeoutMin, electionTimeoutMax, segmentBytes, writeBufferBytes, appenderBytes, cachedSegmentBytes, keptEntries, keptBytes, batches, sendDelay, true, TransferLimits.DEFAULT, OptionalLong.empty());
+        this(
+                electionTimeoutMin,
+                electionTimeoutMax,
+                segmentBytes,
+                writeBufferBytes,
+                appenderBytes,
+                cachedSegmentBytes,
+                keptEntries,
+                keptBytes,
+                batches,
+                sendDelay,
+                true,
+                TransferLimits.DEFAULT,
+                OptionalLong.empty());
     }
 
     /**

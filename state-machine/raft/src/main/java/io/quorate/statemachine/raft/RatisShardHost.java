@@ -6,8 +6,6 @@ import io.quorate.statemachine.net.SenderHeader;
 import io.quorate.statemachine.net.frames.FramePort;
 import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.apply.KeptLog;
-import io.quorate.statemachine.shard.apply.SkipMark;
-import io.quorate.statemachine.shard.health.HaltedEntry;
 import io.quorate.statemachine.shard.lifecycle.HostSettings;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.period.Periods;
@@ -18,7 +16,6 @@ import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.io.Cleanup;
-import io.quorate.wal.log.Lsn;
 import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,7 +34,6 @@ import org.apache.ratis.grpc.server.GrpcServices;
 public final class RatisShardHost implements ShardDirectory, AutoCloseable {
     private final FramePort frames;
     private final ShardHost host;
-    private final Preloads preloads;
 
     /**
      * Opens what the data directory holds and starts serving.
@@ -62,7 +58,6 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
                 periods,
                 config.raft().transfers().newBudget(),
                 heap);
-        this.preloads = new Preloads(host.preloads());
         try {
             host.start();
         } catch (Exception | Error e) {
@@ -114,56 +109,6 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
     }
 
     /**
-     * Promises, durably, that this replica does nothing with an entry until {@link #settleEntry}. Answers with the entry at which it
-     * is parked by its application, if it is.
-     *
-     * @throws io.quorate.statemachine.shard.apply.SkipRefusedException if the entry was applied here, or that cannot be excluded, or the shard is not served here
-     */
-    @Internal
-    public Optional<ParkedEntry> holdEntry(UUID group, Lsn lsn, int attempt) throws IOException {
-        return host.holdEntry(group, lsn, attempt).map(RatisShardHost::parked);
-    }
-
-    private static ParkedEntry parked(HaltedEntry entry) {
-        return new ParkedEntry(entry.lsn(), entry.index(), entry.checksum(), entry.held(), entry.cause());
-    }
-
-    /** The entry at which a replica is parked by its application, or since it is held; looks, and promises nothing. */
-    @Internal
-    public Optional<ParkedEntry> parkedEntry(UUID group) {
-        return host.parkedEntry(group).map(RatisShardHost::parked);
-    }
-
-    /** What a replica was told about single entries; nothing if it is not served. */
-    @Internal
-    public Collection<EntryMark> entryMarks(UUID group) {
-        return host.entryMarks(group).stream()
-                .map(mark -> new EntryMark(
-                        mark.lsn(),
-                        mark.attempt(),
-                        EntryMark.State.valueOf(mark.state().name()),
-                        mark.checksum()))
-                .toList();
-    }
-
-    /**
-     * Learns what was decided on an entry, durably, and goes on where the replica was parked at it. May be repeated; a node that
-     * does not serve the shard yet keeps it for when it does.
-     *
-     * @throws io.quorate.statemachine.shard.apply.SkipRefusedException if the entry was applied here although it is to be skipped; the replica halts permanently
-     */
-    @Internal
-    public void settleEntry(UUID group, EntryMark mark) throws IOException {
-        host.settleEntry(
-                group,
-                new SkipMark(
-                        mark.lsn(),
-                        mark.attempt(),
-                        SkipMark.State.valueOf(mark.state().name()),
-                        mark.checksum()));
-    }
-
-    /**
      * Begins to serve a new shard, as one of those who found it; a no-op if it is served already. To be called for each member of the
      * descriptor, by whoever creates the shard and knows that this life of it has never had other members.
      *
@@ -173,22 +118,16 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
         found(descriptor, Optional.empty());
     }
 
-    /** The same for one that begins with a state, by its fingerprint: refused unless {@link Preloads#seal} gave just that. */
+    /** The same for one that begins with a state, by its fingerprint: refused unless sealing its preload gave just that. */
     public void found(ShardDescriptor descriptor, Optional<String> firstState) throws IOException {
 
         host.found(descriptor, firstState);
     }
 
-    /** Lets {@link #preloads} take what is shipped to a shard that is not founded yet; may be repeated. */
+    /** Lets {@link ShardHost#preloads} take what is shipped to a shard that is not founded yet; may be repeated. */
     public void preload(ShardDescriptor descriptor) throws IOException {
 
         host.preload(descriptor);
-    }
-
-    /** The states that shards are to begin with. */
-    @Internal
-    public Preloads preloads() {
-        return preloads;
     }
 
     /** Has this replica begin the first election of a shard that was just founded; a no-op if there has been one. */

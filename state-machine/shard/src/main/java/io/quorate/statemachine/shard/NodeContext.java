@@ -29,5 +29,4 @@ public record NodeContext(
         InstantSource wallClock,
         WriteLimits limits,
         Function<HostedShard, ServingGate> gates,
-        Consumer<UUID> reopen) {
-}
+        Consumer<UUID> reopen) {}

@@ -95,12 +95,11 @@ public final class StoredTimers implements Timers {
         }
     }
 
-    /** Returns the records that fire the first timers that are due, in order, or drop those that another shard fires. */
-    public static List<LogRecord> due(StateView system, long nowMillis, SliceLimits limits) {
-        return due(system, nowMillis, limits, record -> true);
-    }
-
-    /** The same without the records that fail a test. Their timers stay pending, and do not count towards the limits. */
+    /**
+     * Returns the records that fire the first timers that are due, in order, or drop those that another shard fires.
+     *
+     * @param mayFire the timers of records that fail this test stay pending, and do not count towards the limits
+     */
     public static List<LogRecord> due(
             StateView system, long nowMillis, SliceLimits limits, Predicate<LogRecord> mayFire) {
         List<LogRecord> records = new ArrayList<>();

@@ -218,7 +218,8 @@ class StoreEntryApplierTest {
         batch.put(Keyspace.SESSIONS, Bytes.utf8("not an id"), Bytes.EMPTY);
         store.write(batch, store.position());
         assertThatExceptionOfType(CorruptFormatException.class)
-                .isThrownBy(() -> new StoreEntryApplier(store, new Journal(), SessionLimits.FEATURE_LEVEL_1, LogVersions.FIRST))
+                .isThrownBy(() ->
+                        new StoreEntryApplier(store, new Journal(), SessionLimits.FEATURE_LEVEL_1, LogVersions.FIRST))
                 .withMessageContaining("no writer id");
     }
 }

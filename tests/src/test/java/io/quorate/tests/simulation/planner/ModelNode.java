@@ -116,7 +116,8 @@ final class ModelNode {
         HealthReport report = observe(addresses);
         ModelShard meta = cluster.meta();
         if (meta.members.containsKey(this) && isLinkedTo(meta.leader)) {
-            metadata = Optional.of(new PlannerInput(cluster.policy, cluster.ledger, cluster.inventory(), report, false));
+            metadata =
+                    Optional.of(new PlannerInput(cluster.policy, cluster.ledger, cluster.inventory(), report, false));
         }
         leadingTicks = meta.leader == this && meta.canLead(this) ? 6 : Math.max(0, leadingTicks - 1);
         if (leadingTicks > 0) {

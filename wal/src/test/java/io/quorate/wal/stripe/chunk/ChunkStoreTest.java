@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +29,7 @@ class ChunkStoreTest {
     }
 
     private static void write(SimulatedDisk disk) throws ChunkException {
-        ChunkStore store = new ChunkStore(GROUP, disk, new ReentrantReadWriteLock());
+        ChunkStore store = new ChunkStore(GROUP, disk);
         long there = store.handle(ChunkRequest.of(Operation.BEGIN, FILE, 0)).longAt(0);
         for (long stripe = there; stripe < STRIPES; stripe++) {
             store.handle(ChunkRequest.of(Operation.WRITE, FILE, frame(FILE, stripe)));
@@ -63,7 +62,7 @@ class ChunkStoreTest {
             assertThat(e).hasCauseInstanceOf(SimulatedDisk.PowerLoss.class);
         }
         SimulatedDisk found = disk.afterPowerLoss(new Random(seed));
-        ChunkStore store = new ChunkStore(GROUP, found, new ReentrantReadWriteLock());
+        ChunkStore store = new ChunkStore(GROUP, found);
         List<HeldChunks> held =
                 HeldChunks.decode(GROUP, store.handle(ChunkRequest.of(Operation.LIST, ChunkFile.before(GROUP), 0)));
         if (finished) {
@@ -100,7 +99,7 @@ class ChunkStoreTest {
             disk.rename(whole, part);
             disk.sync();
             disk.rename(part, whole); // the first has come so far
-            new ChunkStore(GROUP, disk, new ReentrantReadWriteLock()).handle(ChunkRequest.of(Operation.FINISH, FILE, STRIPES));
+            new ChunkStore(GROUP, disk).handle(ChunkRequest.of(Operation.FINISH, FILE, STRIPES));
             assertThat(disk.afterPowerLoss(new Random(seed)).names()).containsExactly(whole);
         }
     }
@@ -138,7 +137,7 @@ class ChunkStoreTest {
 
     @Test
     void aFileIsNotFinishedBeforeAllOfItIsThere() throws ChunkException {
-        ChunkStore store = new ChunkStore(GROUP, new SimulatedDisk(), new ReentrantReadWriteLock());
+        ChunkStore store = new ChunkStore(GROUP, new SimulatedDisk());
         assertProblem(Problem.MISSING, () -> store.handle(ChunkRequest.of(Operation.WRITE, FILE, frame(FILE, 0))));
         store.handle(ChunkRequest.of(Operation.BEGIN, FILE, 0));
         store.handle(ChunkRequest.of(Operation.WRITE, FILE, frame(FILE, 0)));
@@ -152,7 +151,7 @@ class ChunkStoreTest {
     @Test
     void filesAreListedInParts() throws ChunkException {
         SimulatedDisk disk = new SimulatedDisk();
-        ChunkStore store = new ChunkStore(GROUP, disk, new ReentrantReadWriteLock());
+        ChunkStore store = new ChunkStore(GROUP, disk);
         for (int version = 1; version <= 12; version++) {
             store.handle(ChunkRequest.of(Operation.BEGIN, new ChunkFile(GROUP, new Lsn(version), 0, Lsn.ZERO, 8), 0));
         }

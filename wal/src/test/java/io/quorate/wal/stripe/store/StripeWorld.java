@@ -31,7 +31,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -324,7 +323,7 @@ final class StripeWorld {
         request.frame().copyTo(message, header.length());
         try {
             return CompletableFuture.completedFuture(
-                    new ChunkStore(group, node.disk, new ReentrantReadWriteLock()).handle(ChunkRequest.decode(Bytes.wrap(message))));
+                    new ChunkStore(group, node.disk).handle(ChunkRequest.decode(Bytes.wrap(message))));
         } catch (ChunkException e) {
             node.down = node.down || e.getCause() instanceof SimulatedDisk.PowerLoss;
             return CompletableFuture.failedFuture(e);

@@ -52,8 +52,11 @@ class LeaderSearchTest {
     /** Where a member answers, addresses and TLS are right: the others are down. */
     @Example
     void settingsAreDoubtedOnlyWhereNoMemberAnswers() {
-        LeaderSearch search =
-                new LeaderSearch(List.of(NODE, "127.0.0.1:2"), new KnownAddresses(), new Backoff(50 * MILLI, 1_000 * MILLI), new Random(1));
+        LeaderSearch search = new LeaderSearch(
+                List.of(NODE, "127.0.0.1:2"),
+                new KnownAddresses(),
+                new Backoff(50 * MILLI, 1_000 * MILLI),
+                new Random(1));
         search.want(0);
         search.due(0);
         search.lost("127.0.0.1:2", "connection to node 127.0.0.1:2: refused", 0);
@@ -82,7 +85,8 @@ class LeaderSearchTest {
 
     @Example
     void theNewestGenerationIsPreferredAndNeverLeft() {
-        LeaderSearch search = new LeaderSearch(List.of("old:1", "new:1"), new KnownAddresses(), new Backoff(MILLI, MILLI), new Random(1));
+        LeaderSearch search = new LeaderSearch(
+                List.of("old:1", "new:1"), new KnownAddresses(), new Backoff(MILLI, MILLI), new Random(1));
         search.want(0);
         search.due(0);
         search.located("old:1", leads(1, 9), 0);
@@ -100,7 +104,8 @@ class LeaderSearchTest {
     }
 
     private static List<Long> askedAtMillis(long seed, long untilMillis) {
-        LeaderSearch search = new LeaderSearch(List.of(NODE), new KnownAddresses(), new Backoff(50 * MILLI, 1_000 * MILLI), new Random(seed));
+        LeaderSearch search = new LeaderSearch(
+                List.of(NODE), new KnownAddresses(), new Backoff(50 * MILLI, 1_000 * MILLI), new Random(seed));
         List<Long> asked = new ArrayList<>();
         search.want(0);
         for (long now = 0; now < untilMillis * MILLI; now += MILLI) {

@@ -213,12 +213,7 @@ public final class ClusterOperations {
         });
     }
 
-    /** Removes a shard and its data. Repeating it is a no-op. */
-    public ShardRecord removeShard(String shard) {
-        return removeShard(shard, Optional.empty());
-    }
-
-    /** With a group, it refuses to remove a later shard of the same name. */
+    /** Removes a shard and its data. Repeating it is a no-op. With a group, it refuses to remove a later shard of the same name. */
     public ShardRecord removeShard(String shard, Optional<UUID> group) {
         if (shard.equals(MetadataShard.ID.value())) {
             throw new AdminException("REFUSED", "the metadata shard cannot be removed");

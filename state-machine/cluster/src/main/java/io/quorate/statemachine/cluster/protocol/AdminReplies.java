@@ -109,8 +109,7 @@ public final class AdminReplies {
             Optional<Boolean> diverged,
             Optional<Long> primary,
             Optional<Long> heardMillis,
-            @IfSet List<String> notCarriedOver) {
-    }
+            @IfSet List<String> notCarriedOver) {}
 
     /** A move of leadership that was planned, was made, or failed. */
     public record LeaderMove(ShardId shard, NodeId from, NodeId to, boolean moved, Optional<String> error) {}

@@ -145,12 +145,7 @@ public final class BackupOps {
             return new Mark(shard, backup, group, reached, files, pending.filter(any -> reached != Stage.FINISHED));
         }
 
-        /** Returns this mark with the command that continues the restore of a shard. */
-        public Mark continuedBy(List<String> command, Generation generation) {
-            return continuedBy(command, generation, false);
-        }
-
-        /** The same for a shard that may be a {@linkplain Pending#copy copy}. */
+        /** Returns this mark with the command that continues the restore of a shard, which may be a {@linkplain Pending#copy copy}. */
         public Mark continuedBy(List<String> command, Generation generation, boolean copy) {
             return with(new Pending(generation.created().value(), command, copy, isReserved(), Optional.empty()));
         }

@@ -170,8 +170,7 @@ public final class ShardOps {
             Generation generation,
             List<Peer> peers,
             @IfSet boolean keepsPlaces,
-            Optional<DeclaredVoters.Removal> removal) {
-    }
+            Optional<DeclaredVoters.Removal> removal) {}
 
     /** @param voters how many the shard has before the voter leaves */
     public record Vacate(String shard, Generation generation, int voters, DeclaredVoters.Vacancy vacancy) {}

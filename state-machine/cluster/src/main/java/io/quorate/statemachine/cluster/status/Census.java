@@ -27,8 +27,7 @@ public record Census(
             @IfSet boolean denied,
             Optional<ClusterId> cluster,
             @IfSet boolean timedOut,
-            @IfSet boolean starting) {
-    }
+            @IfSet boolean starting) {}
 
     public List<NodeStatus> nodes() {
         return List.copyOf(new TreeMap<>(answers).values());

@@ -58,7 +58,11 @@ class NodeRegistryTest {
     @BeforeEach
     void foundACluster() throws IOException {
         String address = "127.0.0.1:" + LoopbackPorts.pick(1).get(0);
-        node = QuorateNode.builder("n1", address, directory.resolve("n1")).stores(new RocksDbStateStoreFactory(RocksDbMemory.lan())).checkpointEvery(Duration.ofMinutes(10), 64 << 20).diskReserveBytes(0).start();
+        node = QuorateNode.builder("n1", address, directory.resolve("n1"))
+                .stores(new RocksDbStateStoreFactory(RocksDbMemory.lan()))
+                .checkpointEvery(Duration.ofMinutes(10), 64 << 20)
+                .diskReserveBytes(0)
+                .start();
         try (ClusterAdmin admin =
                 new ClusterAdmin(List.of(address), Optional.empty(), Duration.ofSeconds(60), line -> {})) {
             admin.init(1);

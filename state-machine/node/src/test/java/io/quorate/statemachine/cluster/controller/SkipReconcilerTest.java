@@ -41,7 +41,11 @@ class SkipReconcilerTest {
     }
 
     private QuorateNode start(String address) throws IOException {
-        return QuorateNode.builder("n1", address, directory.resolve("n1")).stores(new RocksDbStateStoreFactory(RocksDbMemory.lan())).checkpointEvery(Duration.ofMinutes(10), 64 << 20).diskReserveBytes(0).start();
+        return QuorateNode.builder("n1", address, directory.resolve("n1"))
+                .stores(new RocksDbStateStoreFactory(RocksDbMemory.lan()))
+                .checkpointEvery(Duration.ofMinutes(10), 64 << 20)
+                .diskReserveBytes(0)
+                .start();
     }
 
     @Test

@@ -41,7 +41,7 @@ class UnfinishedRestoreTest {
     }
 
     private static Mark mark(String name, long generation) {
-        return ofRelease05(name, generation).continuedBy(COMMAND, new Generation(generation));
+        return ofRelease05(name, generation).continuedBy(COMMAND, new Generation(generation), false);
     }
 
     private static List<ClusterFinding> findings(List<Mark> marks, ShardRecord... records) {
@@ -131,7 +131,7 @@ class UnfinishedRestoreTest {
     @Test
     void theAbortNamesTheServerOfTheBackup() {
         Mark mark = ofRelease05("a", 1)
-                .continuedBy(List.of("backup", "restore", "s3://b/p", "--s3-region", "r"), Generation.FIRST);
+                .continuedBy(List.of("backup", "restore", "s3://b/p", "--s3-region", "r"), Generation.FIRST, false);
 
         assertThat(commands(findings(List.of(mark)))).contains("restore a --abort --s3-region r");
     }

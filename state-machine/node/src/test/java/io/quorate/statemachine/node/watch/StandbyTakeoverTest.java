@@ -57,7 +57,8 @@ class StandbyTakeoverTest {
         assertThat(isDue(new Standing(true, false, LogHistory.NONE, Optional.empty()), 99))
                 .as("nothing yet")
                 .isFalse();
-        assertThat(isDue(new Standing(true, false, HISTORY, Optional.empty(), 1, true, false, ShardGuard.ABSENT, 0), 99))
+        assertThat(isDue(
+                        new Standing(true, false, HISTORY, Optional.empty(), 1, true, false, ShardGuard.ABSENT, 0), 99))
                 .as("another log than the primary's")
                 .isFalse();
     }

@@ -73,7 +73,13 @@ class RatisCompatibilityTest {
                     data,
                     new WitnessStore.Factory(),
                     ApplicationCatalog.of(List.of()));
-            new RatisShardHost(config, host -> (builder, types) -> builder, Optional.empty(), Periods.REAL, HeapShares.ofJvm()).close();
+            new RatisShardHost(
+                            config,
+                            host -> (builder, types) -> builder,
+                            Optional.empty(),
+                            Periods.REAL,
+                            HeapShares.ofJvm())
+                    .close();
         }
 
         private static void prepare(Path data) throws IOException {

@@ -35,8 +35,12 @@ class GrpcPeerCallsTest {
     private static final String LEAVES = "127.0.0.1:2";
 
     private final Map<String, ManagedChannel> connected = new ConcurrentHashMap<>();
-    private final GrpcPeerCalls calls =
-            new GrpcPeerCalls(new ClusterId(UUID.randomUUID()), Duration.ofSeconds(1), this::connect, new AddressBook(), Optional.empty());
+    private final GrpcPeerCalls calls = new GrpcPeerCalls(
+            new ClusterId(UUID.randomUUID()),
+            Duration.ofSeconds(1),
+            this::connect,
+            new AddressBook(),
+            Optional.empty());
 
     private ManagedChannel connect(String address) {
         ManagedChannel channel = GrpcWiring.connect(address, Optional.empty());

@@ -54,7 +54,8 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
         }
         state.checkpoints().useChecks(stores);
         state.upkeep().useReaders(node.executors().prefetch());
-        Duration interval = state.checkpointInterval().orElse(host.settings().disk().checkpointInterval());
+        Duration interval =
+                state.checkpointInterval().orElse(host.settings().disk().checkpointInterval());
         KeptLog kept = host.settings().kept().get();
         ReplicaDriver driver = new ReplicaDriver(state, health, kept);
         driver.watchWith(node.executors().threads().watch());
@@ -102,6 +103,8 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
 
     CheckpointSchedule multiMasterSchedule() {
         return new CheckpointSchedule(
-                host.settings().disk().checkpointInterval(), host.settings().disk().checkpointBytes(), System.nanoTime());
+                host.settings().disk().checkpointInterval(),
+                host.settings().disk().checkpointBytes(),
+                System.nanoTime());
     }
 }

@@ -76,6 +76,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private volatile Optional<PortEngine> port = Optional.empty();
     private volatile boolean stopping;
 
+    /** Creates a host that serves nothing until {@link #start}. The caller closes it, also if the start fails. */
     public ShardHost(
             HostSettings settings, PortEngine.Provider raft, Periods periods, TransferBudget transfers, HeapShares heap)
             throws IOException {

@@ -60,7 +60,14 @@ class AddressExchangeTest {
             this.address = address;
             this.member = List.of(A, B, C).contains(peer);
             Path data = Files.createDirectories(directory.resolve(disk));
-            exchange = new AddressExchange(peer.id(), new AddressExchange.Settings(address, List.of(seeds)), data, book, this, this, new ThreadOwner());
+            exchange = new AddressExchange(
+                    peer.id(),
+                    new AddressExchange.Settings(address, List.of(seeds)),
+                    data,
+                    book,
+                    this,
+                    this,
+                    new ThreadOwner());
             all.add(this);
             refusal = exchange.open(0).join();
             if (refusal.isEmpty()) {

@@ -82,7 +82,24 @@ class ReplicaOwnerTest {
 
     @BeforeEach
     void bootstrap(@TempDir Path data) throws IOException {
-        HostSettings settings = new HostSettings(shard.cluster(), self, "localhost:1", data, null, name -> null, null, null, null, null, null, null, null, null, null, null, Optional.empty());
+        HostSettings settings = new HostSettings(
+                shard.cluster(),
+                self,
+                "localhost:1",
+                data,
+                null,
+                name -> null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                Optional.empty());
         HostDirectory directory = new HostDirectory(data, shard.cluster());
         lives = new ShardLives(
                 settings,

@@ -30,9 +30,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ShardFileTest {
-    private static final ShardDescriptor DESCRIPTOR = new ShardDescriptor(new ClusterId(new UUID(1, 2)), new ShardId("orders"), new Generation(3), "kv", 2, false, List.of(
+    private static final ShardDescriptor DESCRIPTOR = new ShardDescriptor(
+            new ClusterId(new UUID(1, 2)),
+            new ShardId("orders"),
+            new Generation(3),
+            "kv",
+            2,
+            false,
+            List.of(
                     new Peer(new PeerId(new NodeId("n1"), new Incarnation(7)), "127.0.0.1:1", Role.VOTER),
-                    new Peer(new PeerId(new NodeId("n2"), new Incarnation(-7)), "127.0.0.1:2", Role.OBSERVER)), Consensus.RAFT);
+                    new Peer(new PeerId(new NodeId("n2"), new Incarnation(-7)), "127.0.0.1:2", Role.OBSERVER)),
+            Consensus.RAFT);
 
     private static final String HEAD = "{\"state\":\"OPEN\",\"cluster\":\"00000000-0000-0001-0000-000000000002\","
             + "\"shard\":\"orders\",\"generation\":3,\"application\":\"kv\",\"applyVersion\":2,\"standby\":false,"

@@ -250,9 +250,15 @@ class QueryRunnerTest {
 
     @Test
     void whatNoThreadTakesAnyMoreIsRefused() {
-        QueryRunner stopped = new QueryRunner(new ShardId("s1"), this::application, task -> {
+        QueryRunner stopped = new QueryRunner(
+                new ShardId("s1"),
+                this::application,
+                task -> {
                     throw new RejectedExecutionException("the node closes");
-                }, 2, new ThreadWatch(), System::nanoTime);
+                },
+                2,
+                new ThreadWatch(),
+                System::nanoTime);
         CompletableFuture<QueryResult> answer = new CompletableFuture<>();
         stopped.ask(Bytes.utf8("get"), now + SOON, answer);
         assertRefused(answer, RejectReason.UNAVAILABLE);

@@ -219,12 +219,8 @@ public final class KeptLog {
      * @param checkpoint index that is durable in a checkpoint
      * @param slowest index up to which every member has the log, as far as is known; -1 if nothing is
      * @param sent checkpoints that other members are receiving, or have received a moment ago
+     * @param shortOfSpace if so, log stays only for a member that lacks it, and no more than otherwise stays for any reader
      */
-    long purgeable(long checkpoint, long slowest, Collection<Sent> sent) {
-        return purgeable(checkpoint, slowest, sent, false);
-    }
-
-    /** On a disk that is short of space, log stays only for a member that lacks it, and no more than otherwise stays for any reader. */
     synchronized long purgeable(long checkpoint, long slowest, Collection<Sent> sent, boolean shortOfSpace) {
         members.allHave(slowest);
         long opened = sizes.openedIndex();

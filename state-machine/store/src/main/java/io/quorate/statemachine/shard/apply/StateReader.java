@@ -228,11 +228,6 @@ public final class StateReader {
     }
 
     /** As {@link StoredTimers#due}. */
-    public List<LogRecord> dueTimers(long nowMillis, SliceLimits limits) {
-        return dueTimers(nowMillis, limits, record -> true);
-    }
-
-    /** The same without the records that may not fire. */
     public List<LogRecord> dueTimers(long nowMillis, SliceLimits limits, Predicate<LogRecord> mayFire) {
         StateStore open = enter();
         try {

@@ -36,7 +36,7 @@ class KeptLogAbsenceTest {
     private void checkpoint(OptionalLong answer) {
         kept.measured(new LogProgress(first, last, last, last, 0), (last - first + 1) << 10, 0);
         kept.surveyed(Map.of(OTHER, answer), false, first, stateBytes);
-        first = Math.max(first, kept.purgeable(last, -1, List.of()) + 1);
+        first = Math.max(first, kept.purgeable(last, -1, List.of(), false) + 1);
     }
 
     private long leave() {

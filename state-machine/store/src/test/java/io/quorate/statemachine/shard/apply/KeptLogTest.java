@@ -23,30 +23,30 @@ class KeptLogTest {
     @Test
     void nothingBehindTheCheckpointIsKeptWhereNothingIsAskedFor() {
         KeptLog kept = after(KeptLog.nothing(), 0, 99, 1000);
-        assertThat(kept.purgeable(99, UNKNOWN, NOBODY)).isEqualTo(99);
-        assertThat(after(KeptLog.nothing(), 0, 99, 1000).purgeable(50, 99, NOBODY))
+        assertThat(kept.purgeable(99, UNKNOWN, NOBODY, false)).isEqualTo(99);
+        assertThat(after(KeptLog.nothing(), 0, 99, 1000).purgeable(50, 99, NOBODY, false))
                 .isEqualTo(50);
     }
 
     @Test
     void whereAllMembersHaveTheLogSoManyEntriesStay() {
         KeptLog kept = after(new KeptLog(10, 1 << 20), 0, 99, 1);
-        assertThat(kept.purgeable(99, 99, NOBODY)).isEqualTo(89);
+        assertThat(kept.purgeable(99, 99, NOBODY, false)).isEqualTo(89);
     }
 
     @Test
     void orSoManyBytesWhateverIsLess() {
         KeptLog kept = after(new KeptLog(1000, 10_000), 0, 99, 1000);
-        assertThat(kept.purgeable(99, 99, NOBODY)).isEqualTo(89);
+        assertThat(kept.purgeable(99, 99, NOBODY, false)).isEqualTo(89);
     }
 
     @Test
     void aMemberThatLacksThemKeepsEightTimesAsManyAndNoMore() {
         KeptLog kept = after(new KeptLog(10, 1 << 20), 0, 99, 1);
-        assertThat(kept.purgeable(99, UNKNOWN, NOBODY)).isEqualTo(19);
-        assertThat(kept.purgeable(99, 40, NOBODY)).isEqualTo(40);
+        assertThat(kept.purgeable(99, UNKNOWN, NOBODY, false)).isEqualTo(19);
+        assertThat(kept.purgeable(99, 40, NOBODY, false)).isEqualTo(40);
         KeptLog byBytes = after(new KeptLog(1000, 1000), 0, 99, 100);
-        assertThat(byBytes.purgeable(99, UNKNOWN, NOBODY)).isEqualTo(19);
+        assertThat(byBytes.purgeable(99, UNKNOWN, NOBODY, false)).isEqualTo(19);
     }
 
     /** Without it a member that installs a snapshot under load lacks entries again when it is done, every time. */
@@ -54,12 +54,12 @@ class KeptLogTest {
     void whatFollowsACheckpointThatIsOnItsWayStaysUpToTheSizeOfTheCheckpoint() {
         List<KeptLog.Sent> sent = List.of(new KeptLog.Sent(99, 50_000));
         KeptLog kept = after(new KeptLog(10, 1000), 0, 99, 1000);
-        assertThat(kept.purgeable(99, UNKNOWN, sent)).isEqualTo(91);
+        assertThat(kept.purgeable(99, UNKNOWN, sent, false)).isEqualTo(91);
         after(kept, 100, 150, 1000);
-        assertThat(kept.purgeable(150, 150, sent)).as("while it may pay").isEqualTo(99);
+        assertThat(kept.purgeable(150, 150, sent, false)).as("while it may pay").isEqualTo(99);
         after(kept, 151, 158, 1000);
-        assertThat(kept.purgeable(158, 158, sent)).isEqualTo(157);
-        assertThat(kept.purgeable(158, 158, List.of(new KeptLog.Sent(140, 50_000))))
+        assertThat(kept.purgeable(158, 158, sent, false)).isEqualTo(157);
+        assertThat(kept.purgeable(158, 158, List.of(new KeptLog.Sent(140, 50_000)), false))
                 .as("never back")
                 .isEqualTo(157);
     }
@@ -69,36 +69,36 @@ class KeptLogTest {
     void eachCheckpointThatIsOnItsWayCountsByItself() {
         KeptLog kept = after(new KeptLog(10, 1000), 0, 99, 1000);
         List<KeptLog.Sent> sent = List.of(new KeptLog.Sent(99, 5_000), new KeptLog.Sent(120, 50_000));
-        kept.purgeable(99, UNKNOWN, sent.subList(0, 1));
+        kept.purgeable(99, UNKNOWN, sent.subList(0, 1), false);
         after(kept, 100, 120, 1000);
-        assertThat(kept.purgeable(120, 120, sent)).isEqualTo(119);
+        assertThat(kept.purgeable(120, 120, sent, false)).isEqualTo(119);
         after(kept, 121, 150, 1000);
-        assertThat(kept.purgeable(150, 150, sent)).isEqualTo(120);
+        assertThat(kept.purgeable(150, 150, sent, false)).isEqualTo(120);
     }
 
     @Test
     void theLogGoesOnceNobodyIsSentACheckpointAnyMore() {
         KeptLog kept = after(new KeptLog(10, 1000), 0, 99, 1000);
-        kept.purgeable(99, UNKNOWN, List.of(new KeptLog.Sent(95, 50_000)));
+        kept.purgeable(99, UNKNOWN, List.of(new KeptLog.Sent(95, 50_000)), false);
         after(kept, 100, 120, 1000);
-        assertThat(kept.purgeable(120, 120, NOBODY)).isEqualTo(119);
+        assertThat(kept.purgeable(120, 120, NOBODY, false)).isEqualTo(119);
     }
 
     @Test
     void itCountsAnewWhereTheReplicaWasOpenedAnew() {
         KeptLog kept = after(new KeptLog(10, 1000), 0, 99, 1000);
         kept.opened(200);
-        assertThat(kept.purgeable(200, 200, NOBODY)).isEqualTo(200);
+        assertThat(kept.purgeable(200, 200, NOBODY, false)).isEqualTo(200);
         after(kept, 201, 203, 1000);
-        assertThat(kept.purgeable(203, 203, NOBODY)).isEqualTo(202);
+        assertThat(kept.purgeable(203, 203, NOBODY, false)).isEqualTo(202);
     }
 
     @Test
     void itNeverGoesBackForAMemberThatIsNew() {
         KeptLog kept = after(new KeptLog(10, 1 << 20), 0, 99, 1);
-        assertThat(kept.purgeable(99, 99, NOBODY)).isEqualTo(89);
-        assertThat(kept.purgeable(99, UNKNOWN, NOBODY)).isEqualTo(89);
-        assertThat(kept.purgeable(50, UNKNOWN, NOBODY)).isEqualTo(89);
+        assertThat(kept.purgeable(99, 99, NOBODY, false)).isEqualTo(89);
+        assertThat(kept.purgeable(99, UNKNOWN, NOBODY, false)).isEqualTo(89);
+        assertThat(kept.purgeable(50, UNKNOWN, NOBODY, false)).isEqualTo(89);
     }
 
     @Property
@@ -114,11 +114,11 @@ class KeptLogTest {
         int last = entries.size() - 1;
         long before = -1;
         for (int checkpoint = 0; checkpoint <= last; checkpoint += 7) {
-            long purgeable = kept.purgeable(checkpoint, slowest, NOBODY);
+            long purgeable = kept.purgeable(checkpoint, slowest, NOBODY, false);
             assertThat(purgeable).isBetween(before, (long) checkpoint);
             before = purgeable;
         }
-        long purged = kept.purgeable(last, slowest, NOBODY);
+        long purged = kept.purgeable(last, slowest, NOBODY, false);
         // Marks lie a part of the bound apart, and an entry is kept whole.
         long behind = entries.subList((int) purged + 1, entries.size()).stream()
                 .mapToLong(i -> i)
@@ -136,7 +136,7 @@ class KeptLogTest {
         List<KeptLog.Sent> sent = List.of(new KeptLog.Sent(9, 1L << 30));
         for (boolean full : List.of(false, true)) {
             KeptLog kept = after(new KeptLog(10, 1 << 30), 0, 99, 1 << 20);
-            assertThat(kept.purgeable(99, 99, sent)).isEqualTo(9);
+            assertThat(kept.purgeable(99, 99, sent, false)).isEqualTo(9);
             assertThat(kept.heldBytes() >> 20).isEqualTo(80);
             assertThat(kept.wasCutForRoom()).isFalse();
 
@@ -147,7 +147,7 @@ class KeptLogTest {
             assertThat(kept.wasCutForRoom()).isTrue();
 
             after(kept, 100, 199, 1 << 20);
-            assertThat(kept.purgeable(199, 199, sent))
+            assertThat(kept.purgeable(199, 199, sent, false))
                     .as("it is of no use to the receiver any more")
                     .isEqualTo(189);
         }

@@ -39,8 +39,11 @@ class OrderedGroupsTest {
     private static final long HOARDER_TTL_MILLIS = 10;
     private static final int ROOM_BYTES = 10_000;
 
-    private final BatchSequencer sequencer =
-            new BatchSequencer(new WriterSessions(new SessionLimits(9, 99, 1 << 20, ROOM_BYTES, 9999)), AgreedVersions.first(), Lsn.ZERO, 0);
+    private final BatchSequencer sequencer = new BatchSequencer(
+            new WriterSessions(new SessionLimits(9, 99, 1 << 20, ROOM_BYTES, 9999)),
+            AgreedVersions.first(),
+            Lsn.ZERO,
+            0);
     private final ArrayDeque<PendingBatch> inFlight = new ArrayDeque<>();
     private final List<String> log = new ArrayList<>();
     private final Map<String, AppendOutcome> outcomes = new HashMap<>();
