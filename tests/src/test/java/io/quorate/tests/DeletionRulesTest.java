@@ -95,7 +95,7 @@ class DeletionRulesTest {
         assertThat(callers(
                         classes,
                         call -> (calls(call, host, "remove") || calls(call, host, "delete")) && lacksWarrant(call)))
-                .containsOnly("NodeOperations", "RatisShardHost");
+                .containsOnly("HostingOperations", "RatisShardHost");
     }
 
     private static boolean lacksWarrant(JavaCodeUnitAccess<?> call) {

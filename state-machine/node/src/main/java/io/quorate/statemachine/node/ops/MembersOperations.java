@@ -3,10 +3,14 @@ package io.quorate.statemachine.node.ops;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.membership.Member;
 import io.quorate.wal.membership.MemberStatus;
 import io.quorate.wal.membership.MembershipCounter;
@@ -17,8 +21,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
-/** Both ends of the operation that returns a node's {@link MembershipView}. */
+/** Serves a node's membership of its cluster, and has both ends of the operation that returns its {@link MembershipView}. */
 public final class MembersOperations {
     private MembersOperations() {}
 
@@ -92,5 +97,36 @@ public final class MembersOperations {
 
     private static String name(MembershipCounter counter) {
         return counter.name().toLowerCase(Locale.ROOT);
+    }
+
+    static NodeOps.Hello hello(LocalNode node) {
+        NodeIdentity self = node.identity();
+        return new NodeOps.Hello(
+                VersionSupport.FEATURE_LEVELS,
+                node.dismissal(),
+                node.startFailure(),
+                self.node(),
+                self.peer(),
+                node.address(),
+                Optional.of(node.run()),
+                self.cluster(),
+                node.bootstrap());
+    }
+
+    static NodeOps.Hello join(LocalNode node, NodeOps.Join request) {
+        node.join(request.cluster());
+        return hello(node);
+    }
+
+    /** {@code {peer}}: the cluster removed this node, which serves nothing. */
+    static NodeOps.Hello dismiss(LocalNode node, ShardHost host) {
+        List<String> hosted = host.all().stream()
+                .map(shard -> shard.descriptor().shard().value())
+                .toList();
+        if (!hosted.isEmpty()) {
+            throw new AdminException("REFUSED", "node " + node.identity().node() + " serves " + hosted);
+        }
+        node.dismiss(NodeRecord.textOfRemoved(node.identity().peer()));
+        return hello(node);
     }
 }

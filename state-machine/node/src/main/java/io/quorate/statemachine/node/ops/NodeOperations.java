@@ -23,8 +23,6 @@ import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
-import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
-import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.Credential;
@@ -33,7 +31,6 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.PendingOps;
-import io.quorate.statemachine.cluster.protocol.RepairOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.protocol.ShardRequest;
 import io.quorate.statemachine.cluster.protocol.SkipOps;
@@ -42,38 +39,23 @@ import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminRecipient;
 import io.quorate.statemachine.cluster.rpc.AdminSender;
-import io.quorate.statemachine.cluster.rpc.ExpectedMembers;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.identity.DataDirectoryException;
-import io.quorate.statemachine.identity.NodeIdentity;
-import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.raft.ApplicationCatalog;
-import io.quorate.statemachine.replica.LogChain;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminHandler;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.ship.StandbyShippers;
-import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.topology.ClusterId;
-import io.quorate.topology.Consensus;
-import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
-import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.LogStatus;
-import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.Ordering;
-import io.quorate.wal.log.ReadConsistency;
-import io.quorate.wal.log.VersionSupport;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -141,8 +123,8 @@ public final class NodeOperations implements AdminHandler {
         serve(StatusRequest.STATUS, status::answer);
         serve(NodeOps.HELLO, request -> hello());
         serve(NodeOps.MEMBERS, request -> MembersOperations.answer(node));
-        serve(NodeOps.JOIN, this::joinCluster);
-        serve(NodeOps.DISMISS, this::dismiss);
+        serve(NodeOps.JOIN, request -> MembersOperations.join(node, request));
+        serve(NodeOps.DISMISS, request -> MembersOperations.dismiss(node, shardsOfMeant(request.peer())));
         register(NodeOps.CHECK_OPERATOR, (call, asker) -> {
             AdminJson.read(call, Credential.class).requireOperator(access, asker);
             return EMPTY;
@@ -201,11 +183,12 @@ public final class NodeOperations implements AdminHandler {
     }
 
     private void serveReplicas(PreloadOperations preloads) {
+        HostingOperations hosting = new HostingOperations(node, this::shardsOfMeant, unopened);
         serve(NodeOps.SPACE, room::space);
-        serve(ShardOps.CHECK_ENGINE, this::checkEngine);
-        serve(ShardOps.OPEN, this::openShard);
-        serve(ShardOps.LEAD, this::leadShard);
-        add(ShardOps.CLOSE, (request, call) -> closeShard(request, call));
+        serve(ShardOps.CHECK_ENGINE, hosting::checkEngine);
+        serve(ShardOps.OPEN, hosting::openShard);
+        serve(ShardOps.LEAD, hosting::leadShard);
+        add(ShardOps.CLOSE, hosting::closeShard);
         serve(ShardOps.PRELOAD, request -> preloads.begin(shardsOfMeant(request.peer()), request));
         serve(ShardOps.POLL_PRELOAD, preloads::look);
         serve(
@@ -214,9 +197,9 @@ public final class NodeOperations implements AdminHandler {
         serve(SkipOps.HALTED, request -> EntryOperations.look(shards(), request.group()));
         serve(SkipOps.HOLD, skip -> EntryOperations.hold(shardsOfMeant(skip.peer()), skip.group(), skip.mark()));
         serve(SkipOps.SETTLE, skip -> EntryOperations.settle(shardsOfMeant(skip.peer()), skip.group(), skip.mark()));
-        onShard(MemberOps.PUT, this::putPeer);
-        onShard(MemberOps.REMOVE, this::removePeer);
-        onShard(MemberOps.TRANSFER, this::transfer);
+        onShard(MemberOps.PUT, (shard, put, timeout) -> ReplicaOperations.putPeer(shards(), shard, put, timeout));
+        onShard(MemberOps.REMOVE, ReplicaOperations::removePeer);
+        onShard(MemberOps.TRANSFER, ReplicaOperations::transfer);
         ReplicaOperations replicas = new ReplicaOperations(this::shardsOfMeant);
         serve(MemberOps.PUT_ROSTER, request -> await("change of replicas", replicas.configure(request)));
         add(MemberOps.HAND_OVER, (request, call) -> await("handover", replicas.handOver(request, timeout(call))));
@@ -224,16 +207,17 @@ public final class NodeOperations implements AdminHandler {
                 MemberOps.DROP,
                 (drop, call) -> replicas.drop(
                         drop,
-                        warrant -> remove(drop.descriptor(), call, () -> shards().remove(drop.descriptor(), warrant))));
+                        warrant -> hosting.remove(
+                                drop.descriptor(), call, () -> shards().remove(drop.descriptor(), warrant))));
     }
 
     private void serveLogs(StandbyShippers shippers) {
-        add(LogOps.QUERY, (request, call) -> query(request, timeout(call)));
+        add(LogOps.QUERY, (request, call) -> TailOperations.query(replica(request.shard()), request, timeout(call)));
         add(
                 LogOps.CHECKPOINT,
                 (request, call) ->
                         new Logged(await("checkpoint", replica(request.shard()).checkpoint(timeout(call)))));
-        serve(LogOps.DIGEST, this::digest);
+        serve(LogOps.DIGEST, request -> VerifyOperations.digest(replica(request.shard())));
         onShard(PendingOps.COUNT, PendingOperations::count);
         onShard(
                 PendingOps.SAVE,
@@ -292,7 +276,7 @@ public final class NodeOperations implements AdminHandler {
         onShard(BackupOps.FIX, (shard, request, timeout) -> CutOperations.fix(snapshots, shard, request, timeout));
         serve(BackupOps.RENEW, snapshots::renew);
         serve(BackupOps.READ, request -> snapshots.read(request).bytes().orElse(Bytes.EMPTY));
-        serve(BackupOps.CHAIN, request -> chainOf(replica(request.shard())));
+        serve(BackupOps.CHAIN, request -> VerifyOperations.chainOf(node, replica(request.shard())));
         serve(BackupOps.MARKS, request -> RestoreMarks.list(metadata()));
         serve(BackupOps.MARK, mark -> RestoreMarks.put(metadata(), mark));
         serve(BackupOps.ADVANCE, mark -> RestoreMarks.advance(metadata(), mark));
@@ -431,17 +415,7 @@ public final class NodeOperations implements AdminHandler {
     }
 
     NodeOps.Hello hello() {
-        NodeIdentity self = node.identity();
-        return new NodeOps.Hello(
-                VersionSupport.FEATURE_LEVELS,
-                node.dismissal(),
-                node.startFailure(),
-                self.node(),
-                self.peer(),
-                node.address(),
-                Optional.of(node.run()),
-                self.cluster(),
-                node.bootstrap());
+        return MembersOperations.hello(node);
     }
 
     private void checkCluster(ClusterId meant) {
@@ -451,11 +425,6 @@ public final class NodeOperations implements AdminHandler {
                     AdminBinding.WRONG_CLUSTER,
                     "node " + node.identity().node() + " is part of cluster " + mine.get() + ", not of " + meant);
         }
-    }
-
-    private NodeOps.Hello joinCluster(NodeOps.Join request) {
-        node.join(request.cluster());
-        return hello();
     }
 
     private ShardHost shards() {
@@ -472,21 +441,8 @@ public final class NodeOperations implements AdminHandler {
                                                 "this node is not part of a cluster yet; run 'quorate init' or 'quorate peers add'")));
     }
 
-    /** {@code {peer}}: the cluster removed this node, which serves nothing. */
-    private NodeOps.Hello dismiss(NodeOps.Dismiss request) {
-        checkMeant(request.peer());
-        List<String> hosted = shards().all().stream()
-                .map(shard -> shard.descriptor().shard().value())
-                .toList();
-        if (!hosted.isEmpty()) {
-            throw new AdminException("REFUSED", "node " + node.identity().node() + " serves " + hosted);
-        }
-        node.dismiss(NodeRecord.textOfRemoved(node.identity().peer()));
-        return hello();
-    }
-
     /** Of those that have the same address one after the other, only one is meant: {@code {peer?}}. */
-    private void checkMeant(Optional<PeerId> peer) {
+    private ShardHost shardsOfMeant(Optional<PeerId> peer) {
         PeerId self = node.identity().peer();
         PeerId meant = peer.orElse(self);
         if (!meant.equals(self)) {
@@ -494,11 +450,6 @@ public final class NodeOperations implements AdminHandler {
                     AdminProtocol.EARLIER_LIFE,
                     "the node at " + node.address() + " is " + self + " by now, not " + meant);
         }
-    }
-
-    /** A promise, or what was learned, is of one life of a disk. */
-    private ShardHost shardsOfMeant(Optional<PeerId> peer) {
-        checkMeant(peer);
         return shards();
     }
 
@@ -531,166 +482,9 @@ public final class NodeOperations implements AdminHandler {
         return shard;
     }
 
-    private BackupOps.Chain chainOf(HostedShard replica) {
-        return new BackupOps.Chain(node.host()
-                .flatMap(host -> host.comparisons().chainOf(replica.descriptor().groupId()))
-                .map(chain -> LogChain.write(new Encoder(), chain).toBytes()));
-    }
-
     private HostedShard replica(ShardId shard) {
         return shards().find(shard)
                 .orElseThrow(() -> new AdminException("UNKNOWN_SHARD", "no shard '" + shard + "' on this node"));
-    }
-
-    private Digest digest(LogOps.Of request) {
-        StateDigest digest = await("digest", replica(request.shard()).digest());
-        return new Digest(digest.position().lsn(), digest.position().index(), digest.sha256(), digest.keys());
-    }
-
-    /** Asks this replica itself, once it has applied an LSN. */
-    private LogOps.Answer query(LogOps.Query request, Duration timeout) {
-        ReadConsistency atLeast = new ReadConsistency.Session(request.atLeastLsn());
-        QueryResult result = await("query", replica(request.shard()).query(request.query(), atLeast, timeout));
-        return new LogOps.Answer(result.applied(), result.value());
-    }
-
-    /** A descriptor: refused if this node lacks its engine, or that engine refuses its members or options. */
-    private Empty checkEngine(ShardDescriptor descriptor) {
-        try {
-            shards().checkEngine(descriptor);
-        } catch (IllegalArgumentException e) {
-            throw new AdminException("REFUSED", e.getMessage(), e);
-        }
-        return EMPTY;
-    }
-
-    /**
-     * A command of an earlier build drops the engine from the descriptor, and so opens a Raft replica of a shard that has another
-     * engine. No Raft group of that id exists, so the replica stays empty.
-     */
-    private void removeStrayReplica(ShardDescriptor wanted) throws IOException {
-        Optional<ShardDescriptor> stray = shards().find(wanted.shard())
-                .filter(replica -> replica.status().applied().equals(Lsn.ZERO))
-                .map(HostedShard::descriptor)
-                .filter(found -> found.groupId().equals(wanted.groupId()))
-                .filter(found -> found.consensus().equals(Consensus.RAFT));
-        if (stray.isPresent() && !wanted.consensus().equals(Consensus.RAFT)) {
-            shards().remove(stray.get(), Optional.empty());
-        }
-    }
-
-    private ShardOps.Opened openShard(ShardOps.Open request) {
-        ShardDescriptor descriptor = request.descriptor();
-        checkMeant(request.peer());
-        if (shards().damaged().hasLostVotes(descriptor)) {
-            throw new AdminException(
-                    RepairOps.VOTES_LOST,
-                    "node " + node.identity().node() + " has lost its votes in shard " + descriptor.shard()
-                            + "; run 'quorate repair'");
-        }
-        try {
-            if (request.found()) {
-                shards().found(descriptor, request.firstState());
-            } else {
-                removeStrayReplica(descriptor);
-                shards().join(descriptor, request.firstState());
-            }
-        } catch (IOException | UncheckedIOException | IllegalArgumentException | StateStoreException | LinkageError e) {
-            String why = NodeProblems.describe(e);
-            unopened.failed(descriptor.shard(), "cannot be opened: " + why);
-            throw new AdminException(
-                    "FAILED",
-                    "shard " + descriptor.shard() + " cannot be opened: " + why + " (on node "
-                            + node.identity().node() + ")",
-                    e);
-        }
-        unopened.clear(descriptor.shard());
-        return new ShardOps.Opened(descriptor.shard());
-    }
-
-    /** A descriptor: the first election of this life is begun by this node, at once. A no-op where there has been one. */
-    private ShardOps.Campaign leadShard(ShardDescriptor descriptor) {
-        shards().leadFirst(descriptor.groupId());
-        return new ShardOps.Campaign(descriptor.shard());
-    }
-
-    /** A later generation of the shard stays. Only the removal of the whole shard, and the command of release 0.1, send no index. */
-    private ShardOps.Closed closeShard(ShardOps.Close request, JsonNode call) {
-        ShardDescriptor shard = request.descriptor();
-        return remove(shard, call, () -> {
-            if (request.absentAt().isEmpty()) {
-                shards().remove(shard);
-                return;
-            }
-            long absentAt = request.absentAt().get();
-            if (shards().find(shard.shard())
-                            .filter(replica -> isReadmitted(replica, absentAt))
-                            .isPresent()
-                    || !shards().proofs().release(shard, absentAt)) {
-                throw new AdminException(
-                        AdminProtocol.MEMBERS_CHANGED,
-                        "node " + node.identity().node() + " has been added to shard " + shard.shard() + " again");
-            }
-        });
-    }
-
-    private interface Removal {
-        void run() throws IOException;
-    }
-
-    private ShardOps.Closed remove(ShardDescriptor descriptor, JsonNode call, Removal removal) {
-        AdminRecipient.checkUnambiguous(call, shards().addresses().nodesAt(node.address()));
-        ShardId shard = descriptor.shard();
-        node.lineage()
-                .ifPresent(lineage ->
-                        shards().find(shard).flatMap(HostedView::ofAny).ifPresent(lineage::record));
-        try {
-            removal.run();
-        } catch (IOException e) {
-            throw new AdminException("FAILED", "shard " + shard + " cannot be removed: " + NodeProblems.describe(e), e);
-        }
-        unopened.clear(shard);
-        return new ShardOps.Closed(shard);
-    }
-
-    /** A replica that is a member by a configuration after its removal has been added again, and its data is needed. */
-    private static boolean isReadmitted(HostedShard replica, long absentAt) {
-        LogStatus status = replica.status();
-        return status.appliedIndex() > absentAt
-                && status.peers().stream().anyMatch(peer -> peer.id().equals(status.self()));
-    }
-
-    private Peer putPeer(HostedShard shard, MemberOps.Put request, Duration timeout) {
-        Peer peer = request.peer();
-        if (!request.engine().equals(shard.descriptor().consensus())) {
-            throw new AdminException(
-                    "REFUSED",
-                    "shard " + shard.descriptor().shard() + " has consensus engine "
-                            + shard.descriptor().consensus()
-                            + ", which the caller did not name; repeat this with a newer 'quorate' command");
-        }
-        EntryOperations.checkTold(shards(), shard.descriptor().groupId(), request.told());
-        await(
-                "change of members",
-                ExpectedMembers.check(request.expected(), shard.descriptor())
-                        .map(expected -> shard.membership().put(peer, expected, timeout))
-                        .orElseGet(() -> shard.membership().put(peer, timeout)));
-        return peer;
-    }
-
-    private MemberOps.Removed removePeer(HostedShard shard, MemberOps.Remove request, Duration timeout) {
-        PeerId peer = request.peer();
-        await(
-                "removal",
-                ExpectedMembers.check(request.expected(), shard.descriptor())
-                        .map(expected -> shard.membership().remove(peer, expected, timeout))
-                        .orElseGet(() -> shard.membership().remove(peer, timeout)));
-        return new MemberOps.Removed(peer);
-    }
-
-    private MemberOps.Leader transfer(HostedShard shard, MemberOps.Transfer request, Duration timeout) {
-        await("transfer", shard.membership().transferLeadership(request.target(), timeout));
-        return new MemberOps.Leader(request.target());
     }
 
     static Duration timeout(JsonNode arguments) {
@@ -714,7 +508,7 @@ public final class NodeOperations implements AdminHandler {
         };
     }
 
-    private static <T> T await(String what, CompletableFuture<T> future) {
+    static <T> T await(String what, CompletableFuture<T> future) {
         try {
             return future.join();
         } catch (CompletionException e) {

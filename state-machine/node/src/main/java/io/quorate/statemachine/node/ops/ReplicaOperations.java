@@ -1,15 +1,19 @@
 package io.quorate.statemachine.node.ops;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+import static io.quorate.statemachine.node.ops.NodeOperations.await;
 
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.rpc.ExpectedMembers;
+import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.salvage.Warrant;
+import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -25,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
-/** A node's part in changing the replicas of a gossip shard. The lock keeps a replica from being added between a check and a deletion. */
+/** A node's part in changing a shard's members. The lock keeps a gossip replica from being added between a check and a deletion. */
 final class ReplicaOperations {
 
     /** Shorter than the timeout of the call. */
@@ -99,5 +103,38 @@ final class ReplicaOperations {
                 .filter(replica -> replica.descriptor().generation().value() == generation)
                 .filter(MultiMasterReplica.class::isInstance)
                 .map(replica -> ((MultiMasterReplica) replica).group());
+    }
+
+    static Peer putPeer(ShardHost host, HostedShard shard, MemberOps.Put request, Duration timeout) {
+        Peer peer = request.peer();
+        if (!request.engine().equals(shard.descriptor().consensus())) {
+            throw new AdminException(
+                    "REFUSED",
+                    "shard " + shard.descriptor().shard() + " has consensus engine "
+                            + shard.descriptor().consensus()
+                            + ", which the caller did not name; repeat this with a newer 'quorate' command");
+        }
+        EntryOperations.checkTold(host, shard.descriptor().groupId(), request.told());
+        await(
+                "change of members",
+                ExpectedMembers.check(request.expected(), shard.descriptor())
+                        .map(expected -> shard.membership().put(peer, expected, timeout))
+                        .orElseGet(() -> shard.membership().put(peer, timeout)));
+        return peer;
+    }
+
+    static MemberOps.Removed removePeer(HostedShard shard, MemberOps.Remove request, Duration timeout) {
+        PeerId peer = request.peer();
+        await(
+                "removal",
+                ExpectedMembers.check(request.expected(), shard.descriptor())
+                        .map(expected -> shard.membership().remove(peer, expected, timeout))
+                        .orElseGet(() -> shard.membership().remove(peer, timeout)));
+        return new MemberOps.Removed(peer);
+    }
+
+    static MemberOps.Leader transfer(HostedShard shard, MemberOps.Transfer request, Duration timeout) {
+        await("transfer", shard.membership().transferLeadership(request.target(), timeout));
+        return new MemberOps.Leader(request.target());
     }
 }

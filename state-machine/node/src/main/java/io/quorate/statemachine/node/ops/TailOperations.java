@@ -1,20 +1,24 @@
 package io.quorate.statemachine.node.ops;
 
+import static io.quorate.statemachine.node.ops.NodeOperations.await;
+
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.LogTruncatedException;
+import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.VersionSupport;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 
-/** Reading a replica's log by LSN, over the network. Blocking. */
+/** Reading a replica's log or state by LSN, over the network. Blocking. */
 public final class TailOperations {
     static final long MAX_WAIT_MILLIS = 10_000;
 
@@ -71,5 +75,12 @@ public final class TailOperations {
                                 it.lsn(), it.epoch(), it.timestampMillis(), LogRecord.decode(it.record(), 0)))
                         .toList(),
                 answer.next()));
+    }
+
+    /** Asks this replica itself, once it has applied an LSN. */
+    static LogOps.Answer query(HostedShard replica, LogOps.Query request, Duration timeout) {
+        ReadConsistency atLeast = new ReadConsistency.Session(request.atLeastLsn());
+        QueryResult result = await("query", replica.query(request.query(), atLeast, timeout));
+        return new LogOps.Answer(result.applied(), result.value());
     }
 }

@@ -1,19 +1,26 @@
 package io.quorate.statemachine.node.ops;
 
+import static io.quorate.statemachine.node.ops.NodeOperations.await;
+
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
+import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardVerification;
+import io.quorate.statemachine.replica.LogChain;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.store.StateDigest;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.codec.Encoder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,5 +136,16 @@ public final class VerifyOperations {
                 }
             }
         }
+    }
+
+    static Digest digest(HostedShard replica) {
+        StateDigest digest = await("digest", replica.digest());
+        return new Digest(digest.position().lsn(), digest.position().index(), digest.sha256(), digest.keys());
+    }
+
+    static BackupOps.Chain chainOf(LocalNode node, HostedShard replica) {
+        return new BackupOps.Chain(node.host()
+                .flatMap(host -> host.comparisons().chainOf(replica.descriptor().groupId()))
+                .map(chain -> LogChain.write(new Encoder(), chain).toBytes()));
     }
 }

@@ -1,0 +1,142 @@
+package io.quorate.statemachine.node.ops;
+
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.cluster.protocol.RepairOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.AdminRecipient;
+import io.quorate.statemachine.cluster.rpc.NodeProblems;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.lineage.HostedView;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.LogStatus;
+import io.quorate.wal.log.Lsn;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Opens and removes a node's replicas. Blocking.
+ *
+ * @param host checks that a request is meant for this node
+ */
+record HostingOperations(LocalNode node, Function<Optional<PeerId>, ShardHost> host, OpenFailures unopened) {
+    /** A descriptor: refused if this node lacks its engine, or that engine refuses its members or options. */
+    Empty checkEngine(ShardDescriptor descriptor) {
+        try {
+            shards().checkEngine(descriptor);
+        } catch (IllegalArgumentException e) {
+            throw new AdminException("REFUSED", e.getMessage(), e);
+        }
+        return EMPTY;
+    }
+
+    /**
+     * A command of an earlier build drops the engine from the descriptor, and so opens a Raft replica of a shard that has another
+     * engine. No Raft group of that id exists, so the replica stays empty.
+     */
+    private void removeStrayReplica(ShardDescriptor wanted) throws IOException {
+        Optional<ShardDescriptor> stray = shards().find(wanted.shard())
+                .filter(replica -> replica.status().applied().equals(Lsn.ZERO))
+                .map(HostedShard::descriptor)
+                .filter(found -> found.groupId().equals(wanted.groupId()))
+                .filter(found -> found.consensus().equals(Consensus.RAFT));
+        if (stray.isPresent() && !wanted.consensus().equals(Consensus.RAFT)) {
+            shards().remove(stray.get(), Optional.empty());
+        }
+    }
+
+    ShardOps.Opened openShard(ShardOps.Open request) {
+        ShardDescriptor descriptor = request.descriptor();
+        if (host.apply(request.peer()).damaged().hasLostVotes(descriptor)) {
+            throw new AdminException(
+                    RepairOps.VOTES_LOST,
+                    "node " + node.identity().node() + " has lost its votes in shard " + descriptor.shard()
+                            + "; run 'quorate repair'");
+        }
+        try {
+            if (request.found()) {
+                shards().found(descriptor, request.firstState());
+            } else {
+                removeStrayReplica(descriptor);
+                shards().join(descriptor, request.firstState());
+            }
+        } catch (IOException | UncheckedIOException | IllegalArgumentException | StateStoreException | LinkageError e) {
+            String why = NodeProblems.describe(e);
+            unopened.failed(descriptor.shard(), "cannot be opened: " + why);
+            throw new AdminException(
+                    "FAILED",
+                    "shard " + descriptor.shard() + " cannot be opened: " + why + " (on node "
+                            + node.identity().node() + ")",
+                    e);
+        }
+        unopened.clear(descriptor.shard());
+        return new ShardOps.Opened(descriptor.shard());
+    }
+
+    /** A descriptor: the first election of this life is begun by this node, at once. A no-op where there has been one. */
+    ShardOps.Campaign leadShard(ShardDescriptor descriptor) {
+        shards().leadFirst(descriptor.groupId());
+        return new ShardOps.Campaign(descriptor.shard());
+    }
+
+    /** A later generation of the shard stays. Only the removal of the whole shard, and the command of release 0.1, send no index. */
+    ShardOps.Closed closeShard(ShardOps.Close request, JsonNode call) {
+        ShardDescriptor shard = request.descriptor();
+        return remove(shard, call, () -> {
+            if (request.absentAt().isEmpty()) {
+                shards().remove(shard);
+                return;
+            }
+            long absentAt = request.absentAt().get();
+            if (shards().find(shard.shard())
+                            .filter(replica -> isReadmitted(replica, absentAt))
+                            .isPresent()
+                    || !shards().proofs().release(shard, absentAt)) {
+                throw new AdminException(
+                        AdminProtocol.MEMBERS_CHANGED,
+                        "node " + node.identity().node() + " has been added to shard " + shard.shard() + " again");
+            }
+        });
+    }
+
+    interface Removal {
+        void run() throws IOException;
+    }
+
+    ShardOps.Closed remove(ShardDescriptor descriptor, JsonNode call, Removal removal) {
+        AdminRecipient.checkUnambiguous(call, shards().addresses().nodesAt(node.address()));
+        ShardId shard = descriptor.shard();
+        node.lineage()
+                .ifPresent(lineage ->
+                        shards().find(shard).flatMap(HostedView::ofAny).ifPresent(lineage::record));
+        try {
+            removal.run();
+        } catch (IOException e) {
+            throw new AdminException("FAILED", "shard " + shard + " cannot be removed: " + NodeProblems.describe(e), e);
+        }
+        unopened.clear(shard);
+        return new ShardOps.Closed(shard);
+    }
+
+    /** A replica that is a member by a configuration after its removal has been added again, and its data is needed. */
+    private static boolean isReadmitted(HostedShard replica, long absentAt) {
+        LogStatus status = replica.status();
+        return status.appliedIndex() > absentAt
+                && status.peers().stream().anyMatch(peer -> peer.id().equals(status.self()));
+    }
+
+    private ShardHost shards() {
+        return host.apply(Optional.empty());
+    }
+}
