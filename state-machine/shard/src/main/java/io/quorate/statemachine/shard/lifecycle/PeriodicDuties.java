@@ -13,7 +13,7 @@ final class PeriodicDuties {
         StateFacts facts = state.facts();
         return state.isWitness()
                 || state.feed().hasSinks()
-                || state.timers().pending() > 0
+                || state.facts().timers().pending() > 0
                 || !facts.slots().isEmpty()
                 || !facts.objects().equals(Listing.EMPTY)
                 || facts.standing().standby()

@@ -161,7 +161,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
                         && isPrimary
                         && health.problem().isEmpty()
                         && gate.refusal().isEmpty()
-                ? Optional.of(standing.history().tokenOf(state.numbering().epochOf(epoch.getAsLong())))
+                ? Optional.of(standing.history().tokenOf(state.facts().numbering().epochOf(epoch.getAsLong())))
                 : Optional.empty();
     }
 
@@ -409,7 +409,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
         if (state.feed().hasSinks()) {
             state.feed().leads(leadership());
         }
-        return hasDeadlines() || state.timers().pending() > 0 || state.feed().hasSinks();
+        return hasDeadlines() || state.facts().timers().pending() > 0 || state.feed().hasSinks();
     }
 
     private boolean hasDeadlines() {

@@ -175,7 +175,7 @@ public final class LogTailer {
                 return readKept(from, first(index, applied), wanted, limits);
             }
             if (!entry.get().payload().isEmpty()) {
-                reading.take(entry.get(), placed, state.numbering());
+                reading.take(entry.get(), placed, state.facts().numbering());
             }
         }
         return Optional.of(new LogSlice(reading.entries, new Lsn(reading.next)));

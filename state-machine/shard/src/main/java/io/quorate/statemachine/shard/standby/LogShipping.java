@@ -403,17 +403,17 @@ public final class LogShipping implements ShardShipping {
 
     @Override
     public Numbering numbering() {
-        return state.numbering();
+        return state.facts().numbering();
     }
 
     @Override
     public OwnedKeys ownedKeys() {
-        return state.ownedKeys();
+        return state.facts().ownedKeys();
     }
 
     @Override
     public Optional<io.quorate.statemachine.replica.StoredMigration.Stage> migration() {
-        return appends.isCurrent() && !standing().standby() ? Optional.of(state.migration()) : Optional.empty();
+        return appends.isCurrent() && !standing().standby() ? Optional.of(state.facts().migration()) : Optional.empty();
     }
 
     @Override
@@ -464,7 +464,7 @@ public final class LogShipping implements ShardShipping {
 
     @Override
     public StoredTimers.Summary timers() {
-        return state.timers();
+        return state.facts().timers();
     }
 
     private CompletableFuture<AppendOutcome> counted(boolean takesOver, CompletableFuture<AppendOutcome> promotion) {

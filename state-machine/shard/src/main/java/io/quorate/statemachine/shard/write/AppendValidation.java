@@ -77,10 +77,10 @@ final class AppendValidation {
     /** Asks the application, and returns what acts on its answers. */
     private Runnable check(List<PendingAppend> group, boolean prefixOnly, Supplier<Optional<Rejected>> refusal) {
         int version = applyVersion();
-        OwnedKeys owned = shard.state().ownedKeys();
+        OwnedKeys owned = shard.state().facts().ownedKeys();
         // A change of the keys is a barrier in the batcher, so what is submitted after it sees the new rules here.
         BooleanSupplier keysChanged =
-                () -> namesKeys && !shard.state().ownedKeys().rules().equals(owned.rules());
+                () -> namesKeys && !shard.state().facts().ownedKeys().rules().equals(owned.rules());
         List<PendingAppend> passed = new ArrayList<>(group.size());
         List<PendingAppend> deferred = new ArrayList<>(0);
         List<Objection> objections = new ArrayList<>(0);

@@ -98,7 +98,7 @@ public final class ShardAppends {
         shard.metrics().gauge("batcher.queued.records", batcher::queued);
         shard.metrics().gauge("batcher.queued.bytes", batcher::queuedBytes);
         shard.metrics().gauge("batcher.in_flight", batcher::inFlight);
-        shard.metrics().gauge("idempotency.bytes", () -> shard.state().idempotencyBytes());
+        shard.metrics().gauge("idempotency.bytes", () -> shard.state().facts().idempotencyBytes());
         shard.metrics().failures().watchTimes(this::times);
     }
 
@@ -174,7 +174,7 @@ public final class ShardAppends {
             }
             listener.completed(
                     position,
-                    lease.checked(doubtIfKeyWasDropped(outcome, shard.state().hasDroppedIdempotencyKeys())));
+                    lease.checked(doubtIfKeyWasDropped(outcome, shard.state().facts().hasDroppedIdempotencyKeys())));
         };
         for (int i = 0; i < records.size(); i++) {
             internal |= records.get(i).kind().isInternal() || StoredWallClock.isReading(records.get(i));
@@ -383,8 +383,8 @@ public final class ShardAppends {
             return false;
         }
         boolean followsEntries = records.size() > 1 || batcher.inFlight() > 0;
-        return shard.state().timers().pending() > 0
-                || shard.state().idempotencyBytes() > 0
+        return shard.state().facts().timers().pending() > 0
+                || shard.state().facts().idempotencyBytes() > 0
                 || followsEntries && records.stream().anyMatch(record -> record.kind() == EntryKind.PROMOTE);
     }
 
@@ -425,12 +425,12 @@ public final class ShardAppends {
     /** Such an append waits for apply, which rejects it. */
     private boolean isForeign(LogRecord record) {
         return KvOwnership.appliesTo(shard.descriptor().application())
-                && KvOwnership.objection(shard.state().ownedKeys(), record).isPresent();
+                && KvOwnership.objection(shard.state().facts().ownedKeys(), record).isPresent();
     }
 
     private AppendOutcome withRevision(AppendOutcome outcome) {
         if (outcome instanceof Committed done) {
-            long revision = shard.state().numbering().revisionOf(done.lsn());
+            long revision = shard.state().facts().numbering().revisionOf(done.lsn());
             return revision == done.revision()
                     ? done
                     : new Committed(done.lsn(), done.result(), done.missing(), revision);
@@ -442,7 +442,7 @@ public final class ShardAppends {
     public void committed(PendingBatch batch, List<AppendOutcome> outcomes, long term, long index) {
         List<ConcernWaiter.Wide> wide = new ArrayList<>(0);
         time.majorityAnswered();
-        shard.metrics().failures().sessionsChecked(shard.state().exhaustedSessionLimit(), System.nanoTime());
+        shard.metrics().failures().sessionsChecked(shard.state().facts().exhaustedSessionLimit(), System.nanoTime());
         int first =
                 outcomes.size() - batch.appends().size(); // A reading of the wall clock may come before the appends.
         for (int i = Math.max(0, first); i < outcomes.size(); i++) {

@@ -67,8 +67,8 @@ public final class ShardTime {
         return new ShardTimes(
                 shard.node().wallClock().millis(),
                 idle.clusterTimeMillis(),
-                shard.state().usesWallClock() ? shard.state().wallClockMillis() : OptionalLong.empty(),
-                shard.state().oldestKeyMillisIfFull());
+                shard.state().application().usesWallClock() ? shard.state().facts().wallClockMillis() : OptionalLong.empty(),
+                shard.state().facts().oldestKeyMillisIfFull());
     }
 
     /** Continues from the last batch and the idle time after it. */
@@ -191,14 +191,14 @@ public final class ShardTime {
     /** Returns the records of a batch, after a reading of the wall clock if the application needs a new one. */
     List<LogRecord> withWallClock(List<LogRecord> records, long nowMillis) {
         StateFacts facts = shard.state().facts();
-        if (!shard.state().usesWallClock()
+        if (!shard.state().application().usesWallClock()
                 || facts.versions().featureLevel() < VersionSupport.OWNERSHIP
                 || facts.standing().standby()) {
             return records;
         }
         long wall = shard.node().wallClock().millis();
         long offset = wall - Math.max(nowMillis, shard.state().clusterTimeMillis());
-        OptionalLong logged = shard.state().wallClockOffsetMillis();
+        OptionalLong logged = shard.state().facts().wallClockOffsetMillis();
         if (logged.isPresent() && Math.abs(offset - logged.getAsLong()) <= WALL_TOLERANCE_MILLIS
                 || records.stream().noneMatch(record -> record.kind() == EntryKind.USER)) {
             return records;

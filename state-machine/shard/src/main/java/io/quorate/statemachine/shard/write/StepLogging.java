@@ -52,11 +52,11 @@ public final class StepLogging {
     }
 
     private boolean isTrimming() {
-        return shard.state().ownedKeys().stage().isUnderWay();
+        return shard.state().facts().ownedKeys().stage().isUnderWay();
     }
 
     private boolean isMigrating() {
-        return shard.state().migration() == StoredMigration.Stage.RUNNING;
+        return shard.state().facts().migration() == StoredMigration.Stage.RUNNING;
     }
 
     private void append(LogRecord step) {

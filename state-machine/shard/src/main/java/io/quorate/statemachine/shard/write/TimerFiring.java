@@ -71,7 +71,7 @@ public final class TimerFiring {
 
     /** Starts a round if one is due. It does not block. */
     public void tick(long nowNanos) {
-        StoredTimers.Summary timers = shard.state().timers();
+        StoredTimers.Summary timers = shard.state().facts().timers();
         Optional<FencingToken> token = timers.pending() == 0 ? Optional.empty() : leadership.get();
         if (token.isEmpty() || !appends.time().isReady()) {
             problem = Optional.empty();
@@ -97,7 +97,7 @@ public final class TimerFiring {
 
     /** Returns true if a round asks the application for the keys of the commands, or whether they free space. */
     private boolean asksApplication() {
-        return !shard.state().ownedKeys().isAll()
+        return !shard.state().facts().ownedKeys().isAll()
                         && NamedKeys.areNamedBy(shard.state().application())
                 || appends.isShortOfSpace();
     }
@@ -105,7 +105,7 @@ public final class TimerFiring {
     /** Returns the records to append. It leaves out the timers whose commands name keys of another shard, which stay due. */
     private List<LogRecord> round(long nowMillis, boolean timeIsDue) {
         long began = System.nanoTime();
-        OwnedKeys owned = shard.state().ownedKeys();
+        OwnedKeys owned = shard.state().facts().ownedKeys();
         Map<ShardId, Integer> counts = new TreeMap<>();
         List<LogRecord> due = shard.state().reader().dueTimers(nowMillis, ROUND, record -> {
             Optional<ShardId> owner = NamedKeys.objectionToTimer(shard.state().application(), owned, record)

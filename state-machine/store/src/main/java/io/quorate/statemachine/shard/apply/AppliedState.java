@@ -11,9 +11,7 @@ import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.replica.SkippedEntryAppliedException;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredChain;
-import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.replica.StoredOwnedKeys;
-import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.replica.StoredVersionSteps;
 import io.quorate.statemachine.replica.outcome.OutcomeCheck;
 import io.quorate.statemachine.replica.outcome.OutcomeDiffersException;
@@ -42,14 +40,11 @@ import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.UnsupportedVersionException;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.resource.HeapShares;
-import io.quorate.wal.ship.Numbering;
-import io.quorate.wal.ship.OwnedKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -104,19 +99,8 @@ public final class AppliedState {
     private volatile long clusterTimeMillis;
     private volatile LsnIndex lsnIndex = new LsnIndex(Position.START);
     private volatile StateFacts facts;
-    private volatile StoredTimers.Summary timers = StoredTimers.Summary.NONE;
-    private volatile long idempotencyBytes;
 
     private final RequestFailures handlerFailures;
-    private volatile Optional<StoredVersionSteps> versionSteps = Optional.empty();
-    private volatile boolean droppedIdempotencyKeys;
-    private volatile OptionalLong oldestKeyMillisIfFull = OptionalLong.empty();
-    private volatile OptionalLong wallClockOffsetMillis = OptionalLong.empty();
-    private volatile OptionalLong wallClockMillis = OptionalLong.empty();
-    private volatile Numbering numbering = Numbering.FIRST;
-    private volatile Optional<String> exhaustedSessionLimit = Optional.empty();
-    private volatile OwnedKeys ownedKeys = OwnedKeys.ALL;
-    private volatile StoredMigration.Stage migration = StoredMigration.Stage.DONE;
     /** Written before the first batch; an index that nothing above was applied here before the group was opened. */
     private long appliedBefore = -1;
 
@@ -169,11 +153,6 @@ public final class AppliedState {
     /** Returns true if this build can drop the keys of other shards, at the apply version in force. */
     public boolean canTrim() {
         return StoredOwnedKeys.canTrim(application, facts.versions().applyVersion());
-    }
-
-    /** As {@link Application#freesSpace}. */
-    public boolean freesSpace(Bytes command) {
-        return application.freesSpace(command);
     }
 
     public boolean keepsOwnState() {
@@ -250,62 +229,13 @@ public final class AppliedState {
         return store instanceof OwnStateStore own && own.isReleased();
     }
 
-    public StoredTimers.Summary timers() {
-        return timers;
-    }
-
-    public long idempotencyBytes() {
-        return idempotencyBytes;
-    }
-
-    /** As {@link ReplicaStateMachine#oldestKeyMillisIfFull}. */
-    public OptionalLong oldestKeyMillisIfFull() {
-        return oldestKeyMillisIfFull;
-    }
-
-    public boolean hasDroppedIdempotencyKeys() {
-        return droppedIdempotencyKeys;
-    }
-
-    /** As {@link Application#usesWallClock}. */
-    public boolean usesWallClock() {
-        return application.usesWallClock();
-    }
-
-    /** As {@link ReplicaStateMachine#wallClockOffsetMillis}. */
-    public OptionalLong wallClockOffsetMillis() {
-        return wallClockOffsetMillis;
-    }
-
-    /** As {@link ReplicaStateMachine#wallClockMillis}. */
-    public OptionalLong wallClockMillis() {
-        return wallClockMillis;
-    }
-
-    /** Returns the numbering of all entries up to {@link #appliedLsn}. */
-    public Numbering numbering() {
-        return numbering;
-    }
-
-    public OwnedKeys ownedKeys() {
-        return ownedKeys;
-    }
-
-    public StoredMigration.Stage migration() {
-        return migration;
-    }
-
     public ReplicaFeed feed() {
         return feed;
     }
 
-    public Optional<String> exhaustedSessionLimit() {
-        return exhaustedSessionLimit;
-    }
-
     public void reportTo(ShardMetrics metrics) {
         metrics.gauge("sessions", () -> facts.openSessions());
-        metrics.gauge("timers", () -> timers.pending());
+        metrics.gauge("timers", () -> facts.timers().pending());
         metrics.gauge("handler.failures.total", handlerFailures::ofHandlers);
         upkeep.reportTo(metrics);
     }
@@ -646,22 +576,10 @@ public final class AppliedState {
                     replica.position().lsn(),
                     next.standing().problem().orElseThrow());
         }
-        exhaustedSessionLimit =
-                replica.exhaustedSessionLimit().filter(limit -> !next.standing().standby());
-        timers = replica.timers();
-        idempotencyBytes = replica.idempotencyBytes();
-        versionSteps = Optional.of(replica.versionSteps());
-        droppedIdempotencyKeys = replica.hasDroppedIdempotencyKeys();
-        oldestKeyMillisIfFull = replica.oldestKeyMillisIfFull();
-        wallClockOffsetMillis = replica.wallClockOffsetMillis();
-        wallClockMillis = replica.wallClockMillis();
-        numbering = replica.numbering();
-        ownedKeys = replica.ownedKeys();
-        migration = replica.migration();
         facts = next;
         reader.copying(facts.standing().copying());
         appliedLsn.advance(replica.position().lsn().value());
-        appliedRevision.advance(numbering.revisionOf(replica.position().lsn()));
+        appliedRevision.advance(next.numbering().revisionOf(replica.position().lsn()));
         appliedIndex.advance(replica.position().index());
         feed.publish(replica.position().lsn(), replica.position().term(), next.standing());
     }
@@ -765,7 +683,7 @@ public final class AppliedState {
     }
 
     /** Returns true if the state is of an apply version that is older than all of this build. */
-    public boolean isOfDroppedVersion() {
+    private boolean isOfDroppedVersion() {
         return !isWitness() && isDropped(facts.versions());
     }
 
@@ -780,7 +698,7 @@ public final class AppliedState {
 
     /** As {@link StoredVersionSteps#versionAfter}. */
     public int applyVersionAfter(Lsn lsn) {
-        return versionSteps.map(steps -> steps.versionAfter(lsn)).orElse(descriptor.applyVersion());
+        return facts.versionSteps().map(steps -> steps.versionAfter(lsn)).orElse(descriptor.applyVersion());
     }
 
     /** Bytes of entries applied since the last checkpoint. */

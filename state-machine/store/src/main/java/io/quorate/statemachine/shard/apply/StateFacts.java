@@ -2,19 +2,26 @@ package io.quorate.statemachine.shard.apply;
 
 import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
+import io.quorate.statemachine.replica.StoredMigration;
+import io.quorate.statemachine.replica.StoredTimers;
+import io.quorate.statemachine.replica.StoredVersionSteps;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.LogLife;
+import io.quorate.wal.ship.Numbering;
+import io.quorate.wal.ship.OwnedKeys;
 import io.quorate.wal.slot.Slot;
 import io.quorate.wal.slot.SlotNeed;
 import io.quorate.wal.stripe.StripedObjects.Listing;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
- * What a replica's state says of its log, at one position.
+ * What a replica's state says of itself and its log, at one position. It is published after each batch of the store, before the applied
+ * index and LSN advance. Each component comes from the method of its name in {@link ReplicaStateMachine}.
  *
  * @param versions by which entries are applied
  * @param slots replication slots
@@ -23,6 +30,9 @@ import java.util.Optional;
  * @param standing whether the log follows another one
  * @param openSessions number of writer sessions
  * @param followed the last entry that came from a primary
+ * @param numbering of all entries up to the position
+ * @param exhaustedSessionLimit always empty on a standby
+ * @param versionSteps empty until the state is open
  */
 public record StateFacts(
         LogVersions versions,
@@ -31,7 +41,18 @@ public record StateFacts(
         Listing objects,
         Standing standing,
         int openSessions,
-        Followed followed) {
+        Followed followed,
+        StoredTimers.Summary timers,
+        long idempotencyBytes,
+        boolean hasDroppedIdempotencyKeys,
+        OptionalLong oldestKeyMillisIfFull,
+        OptionalLong wallClockOffsetMillis,
+        OptionalLong wallClockMillis,
+        Numbering numbering,
+        OwnedKeys ownedKeys,
+        StoredMigration.Stage migration,
+        Optional<String> exhaustedSessionLimit,
+        Optional<StoredVersionSteps> versionSteps) {
     /** An entry whose checksum is stored with the state, and so is known when the log no longer has it; 0 if it is not known. */
     public record Followed(Lsn lsn, int checksum) {
         static Followed of(ReplicaStateMachine replica) {
@@ -51,7 +72,18 @@ public record StateFacts(
                 replica.objects(),
                 replica.standing(),
                 replica.openSessions(),
-                Followed.of(replica));
+                Followed.of(replica),
+                replica.timers(),
+                replica.idempotencyBytes(),
+                replica.hasDroppedIdempotencyKeys(),
+                replica.oldestKeyMillisIfFull(),
+                replica.wallClockOffsetMillis(),
+                replica.wallClockMillis(),
+                replica.numbering(),
+                replica.ownedKeys(),
+                replica.migration(),
+                replica.standing().standby() ? Optional.empty() : replica.exhaustedSessionLimit(),
+                Optional.of(replica.versionSteps()));
     }
 
     /** While nothing is open yet. */
@@ -64,6 +96,17 @@ public record StateFacts(
                 Listing.EMPTY,
                 standing,
                 0,
-                new Followed(Lsn.ZERO, 0));
+                new Followed(Lsn.ZERO, 0),
+                StoredTimers.Summary.NONE,
+                0,
+                false,
+                OptionalLong.empty(),
+                OptionalLong.empty(),
+                OptionalLong.empty(),
+                Numbering.FIRST,
+                OwnedKeys.ALL,
+                StoredMigration.Stage.DONE,
+                Optional.empty(),
+                Optional.empty());
     }
 }
