@@ -180,7 +180,7 @@ record StoredTable<R extends Record>(
 
     /** Release 0.7 assumes that no constructor changes a value, and its replicas must write the same rows. It has no backfills. */
     private boolean distrustsConstructors(StateTransaction transaction) {
-        return transaction.featureLevel() >= VersionSupport.OUTCOMES || !backfills.isEmpty();
+        return transaction.featureLevel() >= VersionSupport.KEY_CHECKS || !backfills.isEmpty();
     }
 
     /** A constructor runs again at each read. It may normalize a value, but a second run must not change a key. */

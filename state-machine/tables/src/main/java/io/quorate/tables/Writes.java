@@ -223,7 +223,7 @@ public final class Writes extends Reads {
             throw layout.lacks(range.index.get());
         }
         range.routingKey().ifPresent(this::checkOwns);
-        if (transaction.featureLevel() >= VersionSupport.OUTCOMES) { // Release 0.7 finds no rows there.
+        if (transaction.featureLevel() >= VersionSupport.KEY_CHECKS) { // Release 0.7 finds no rows there.
             range.laterRoutingKey().ifPresent(this::checkOwns);
             range.interval()
                     .filter(it -> !it.isOpen() || transaction.featureLevel() >= VersionSupport.SERVICES)

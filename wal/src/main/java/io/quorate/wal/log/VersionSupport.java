@@ -49,6 +49,18 @@ public record VersionSupport(VersionRange featureLevels, VersionRange applyVersi
     /** From this feature level on a log holds the digests of its entries' outcomes, and so does what is shipped or archived. */
     public static final int OUTCOMES = 12;
 
+    /** From this feature level on tables may send and receive messages. */
+    public static final int MESSAGES = 12;
+
+    /** From this feature level on a shard that was never split may claim its keys. */
+    public static final int CLAIMS = 12;
+
+    /** From this feature level on an application may have a refusal leave its idempotency key unused. */
+    public static final int RETRYABLE_REFUSALS = 12;
+
+    /** From this feature level on tables check the keys that a row's constructor returns, and that the shard owns the range of a write. */
+    public static final int KEY_CHECKS = 12;
+
     /** From this feature level on, shards count and keep the messages that they exchange, and a handler's exception is a refusal. */
     public static final int SERVICES = 13;
 

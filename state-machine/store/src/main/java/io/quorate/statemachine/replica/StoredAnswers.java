@@ -223,7 +223,7 @@ final class StoredAnswers {
     }
 
     void forgetKeyIfRefused() {
-        refusalPasses = featureLevel.getAsInt() >= VersionSupport.OUTCOMES;
+        refusalPasses = featureLevel.getAsInt() >= VersionSupport.RETRYABLE_REFUSALS;
     }
 
     /** Drops old answers, and stores that of the entry if it has a key. */

@@ -26,7 +26,7 @@ public final class Revisions {
     }
 
     public static void beforeImport(Catalog catalog, LogEntry entry, StateTransaction transaction) {
-        int level = catalog.outboxes().isEmpty() ? VersionSupport.SERVICES : VersionSupport.OUTCOMES;
+        int level = catalog.outboxes().isEmpty() ? VersionSupport.SERVICES : VersionSupport.MESSAGES;
         if (transaction.featureLevel() >= level) {
             long clock = transaction.wallClockMillis(entry);
             if (clock < LATEST_CLOCK_MILLIS && clock * 1000 > of(entry, transaction)) {

@@ -70,8 +70,8 @@ public final class MessageRequests {
 
     /** Returns why the shard takes no messages below feature level 12, where a replica may be of release 0.7. */
     public static Optional<String> levelObjection(StateTransaction transaction) {
-        return transaction.featureLevel() < VersionSupport.OUTCOMES
-                ? needsLevel("messages", VersionSupport.OUTCOMES)
+        return transaction.featureLevel() < VersionSupport.MESSAGES
+                ? needsLevel("messages", VersionSupport.MESSAGES)
                 : Optional.empty();
     }
 

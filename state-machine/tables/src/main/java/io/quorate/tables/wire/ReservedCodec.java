@@ -9,7 +9,7 @@ final class ReservedCodec {
     static final TupleCodec<Reserved> INSTANCE = Codecs.NEWEST.of(Reserved.class);
     static final TupleCodec<Reserved> BEFORE_SERVICES = Codecs.NEWEST
             .added(VersionSupport.SERVICES, Reserved.class, "InsertPart")
-            .at(VersionSupport.OUTCOMES)
+            .at(VersionSupport.MESSAGES)
             .of(Reserved.class);
 
     private ReservedCodec() {}

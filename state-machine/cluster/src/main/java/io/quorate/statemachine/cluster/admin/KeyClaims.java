@@ -111,9 +111,9 @@ public final class KeyClaims {
             return Optional.of("has an application that does not name its keys; see 'quorate shards trim'");
         } else if (state.standby()) {
             return Optional.of("is a standby, and gets its keys from its primary");
-        } else if (state.featureLevel() < VersionSupport.OUTCOMES) {
+        } else if (state.featureLevel() < VersionSupport.CLAIMS) {
             return Optional.of("is at feature level " + state.featureLevel() + ", and this needs "
-                    + VersionSupport.OUTCOMES + "; run 'quorate shards upgrade'");
+                    + VersionSupport.CLAIMS + "; run 'quorate shards upgrade'");
         } else if (state.keys().stage() != OwnedKeys.Stage.DROPPED) {
             return Optional.of("has an unfinished trim; wait for it, or run 'quorate shards trim'");
         }

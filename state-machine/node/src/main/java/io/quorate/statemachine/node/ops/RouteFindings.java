@@ -88,14 +88,14 @@ final class RouteFindings {
      */
     private static CompletableFuture<ClusterFinding> forLevelOf(HostedShard replica, ClusterFinding usual) {
         List<NextAction> steps = usual.actions();
-        if (replica.status().versions().featureLevel() >= VersionSupport.OUTCOMES) {
+        if (replica.status().versions().featureLevel() >= VersionSupport.CLAIMS) {
             return CompletableFuture.completedFuture(usual.withActions(List.of(steps.get(steps.size() - 1))));
         }
         ClusterFinding notice = new ClusterFinding(
                 usual.code(), "", usual.shard(), usual.message(), steps, usual.name(), Severity.NOTICE);
         return replica.surveyVersions()
                 .thenApply(
-                        survey -> survey.silent().isEmpty() && survey.newest().featureLevel() >= VersionSupport.OUTCOMES
+                        survey -> survey.silent().isEmpty() && survey.newest().featureLevel() >= VersionSupport.CLAIMS
                                 ? usual
                                 : notice)
                 .exceptionally(failure -> notice)

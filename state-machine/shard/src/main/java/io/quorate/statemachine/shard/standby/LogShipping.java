@@ -458,7 +458,7 @@ public final class LogShipping implements ShardShipping {
                             : ShardAppends.NOT_CURRENT);
         }
         int level =
-                command.operation() == KeysCommand.Operation.CLAIM ? VersionSupport.OUTCOMES : VersionSupport.OWNERSHIP;
+                command.operation() == KeysCommand.Operation.CLAIM ? VersionSupport.CLAIMS : VersionSupport.OWNERSHIP;
         return system.append(command.record(), level, "changes of a shard's keys", timeout);
     }
 
