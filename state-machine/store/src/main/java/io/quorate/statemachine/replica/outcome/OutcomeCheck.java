@@ -32,6 +32,16 @@ public final class OutcomeCheck {
 
     private static final int MAX_EXPECTED = 16;
 
+    /** Where the replica stands. {@link OutcomeCheck#opened} begins again, whatever the state. */
+    private enum State {
+        /** All that the application has decided is confirmed, or was in the checkpoint. Publishing a further call ends this. */
+        SETTLED,
+        /** The application has decided an outcome that is not confirmed. An answer as the leader, or an equal outcome, settles it. */
+        UNCONFIRMED,
+        /** A comparison has failed. Nothing more is published, and a report can only make the difference disputed. */
+        DIFFERS
+    }
+
     /** A confirmed outcome of another member, and whether that member leads. */
     private record Report(BatchOutcome outcome, boolean ofLeader) {}
 
@@ -105,6 +115,13 @@ public final class OutcomeCheck {
         openedLsn = lsn;
         recorded = recorded.filter(state -> state.after().lsn() > lsn);
         newest.ifPresent(outcome -> applied(atEpoch, outcome));
+    }
+
+    private State state() {
+        if (difference.isPresent()) {
+            return State.DIFFERS;
+        }
+        return isUnconfirmed() ? State.UNCONFIRMED : State.SETTLED;
     }
 
     /** Compares the header of a batch that is about to be applied. */
@@ -190,7 +207,7 @@ public final class OutcomeCheck {
 
     /** Returns true if the application was called after an entry, and its digest may replace the recorded one. */
     public synchronized boolean mayRecordAfter(long lsn) {
-        return calledLsn > lsn && recorded.isEmpty() && difference.isEmpty();
+        return calledLsn > lsn && recorded.isEmpty() && state() != State.DIFFERS;
     }
 
     private void compareWithEarlier(BatchOutcome own, BatchOutcome earlier) {
@@ -210,7 +227,7 @@ public final class OutcomeCheck {
      * @param answers true if this replica has proposed one of them, and is about to answer it
      */
     public synchronized void publish(long lastCallLsn, boolean answers) {
-        if (difference.isEmpty()) {
+        if (state() != State.DIFFERS) {
             published = Optional.ofNullable(recent.peekLast());
             calledLsn = Math.max(calledLsn, lastCallLsn);
             published.filter(outcome -> answers).ifPresent(this::confirm);
@@ -220,7 +237,7 @@ public final class OutcomeCheck {
 
     /** Lets a leader confirm all that the store has. */
     public synchronized void confirmPublished() {
-        published.filter(outcome -> difference.isEmpty()).ifPresent(this::confirm);
+        published.filter(outcome -> state() != State.DIFFERS).ifPresent(this::confirm);
         journal.flush();
     }
 
@@ -245,7 +262,7 @@ public final class OutcomeCheck {
 
     /** Returns true while the outcomes up to an entry are neither confirmed nor known to differ. */
     public synchronized boolean isUndecided(long lsn) {
-        return difference.isEmpty() && isUnconfirmed() && agreedLsn < lsn;
+        return state() == State.UNCONFIRMED && agreedLsn < lsn;
     }
 
     /** Returns what to tell the other members. A leader also stands for the checkpoint that it began with. */
@@ -255,7 +272,7 @@ public final class OutcomeCheck {
 
     /** Returns the newest outcome, unless the application has decided one that is not confirmed. It may be that of an unconfirmed checkpoint. */
     public synchronized Optional<BatchOutcome> settled() {
-        return published.filter(outcome -> difference.isEmpty() && !isUnconfirmed());
+        return published.filter(outcome -> state() == State.SETTLED);
     }
 
     /** Learns the distance to a member's chain from its {@link #settled} outcome, so that it is known before that member leads. */
@@ -279,7 +296,7 @@ public final class OutcomeCheck {
      */
     public synchronized void heard(BatchOutcome theirs, long leaderEpoch) {
         Report report = new Report(theirs, leaderEpoch >= 0);
-        if (difference.isPresent()) {
+        if (state() == State.DIFFERS) {
             disputeIfContradicted(theirs);
         } else if (Math.max(epoch, leaderEpoch) > journal.acceptedEpoch()) {
             if (recent.isEmpty() || theirs.index() > recent.getLast().index()) {
