@@ -11,6 +11,7 @@ import io.quorate.statemachine.cluster.rpc.AdminRecipient;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.lineage.HostedView;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.store.StateStoreException;
@@ -36,7 +37,7 @@ record HostingOperations(LocalNode node, Function<Optional<PeerId>, ShardHost> h
         try {
             shards().checkEngine(descriptor);
         } catch (IllegalArgumentException e) {
-            throw new AdminException("REFUSED", e.getMessage(), e);
+            throw new AdminException(AdminError.REFUSED, e.getMessage(), e);
         }
         return EMPTY;
     }
@@ -75,7 +76,7 @@ record HostingOperations(LocalNode node, Function<Optional<PeerId>, ShardHost> h
             String why = NodeProblems.describe(e);
             unopened.failed(descriptor.shard(), "cannot be opened: " + why);
             throw new AdminException(
-                    "FAILED",
+                    AdminError.FAILED,
                     "shard " + descriptor.shard() + " cannot be opened: " + why + " (on node "
                             + node.identity().node() + ")",
                     e);
@@ -123,7 +124,7 @@ record HostingOperations(LocalNode node, Function<Optional<PeerId>, ShardHost> h
         try {
             removal.run();
         } catch (IOException e) {
-            throw new AdminException("FAILED", "shard " + shard + " cannot be removed: " + NodeProblems.describe(e), e);
+            throw new AdminException(AdminError.FAILED, "shard " + shard + " cannot be removed: " + NodeProblems.describe(e), e);
         }
         unopened.clear(shard);
         return new ShardOps.Closed(shard);

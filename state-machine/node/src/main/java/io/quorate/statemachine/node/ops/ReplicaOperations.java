@@ -109,7 +109,7 @@ final class ReplicaOperations {
         Peer peer = request.peer();
         if (!request.engine().equals(shard.descriptor().consensus())) {
             throw new AdminException(
-                    "REFUSED",
+                    AdminError.REFUSED,
                     "shard " + shard.descriptor().shard() + " has consensus engine "
                             + shard.descriptor().consensus()
                             + ", which the caller did not name; repeat this with a newer 'quorate' command");
