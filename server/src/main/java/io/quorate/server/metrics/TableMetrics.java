@@ -30,7 +30,7 @@ final class TableMetrics {
         long nowMillis = System.currentTimeMillis();
         shards.stream()
                 .filter(shard -> shard.ordering() == Ordering.TOTAL)
-                .forEach(shard -> shard.shipping().inspection().ifPresent(report -> {
+                .forEach(shard -> shard.hostedApplication().inspection().ifPresent(report -> {
                     String name = shard.descriptor().shard().value();
                     blocked.addMetric(List.of(name), report.blockedIndexes().size());
                     undelivered.addMetric(List.of(name), report.messages().pending());

@@ -1,6 +1,7 @@
 package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.MigrationStage;
 import io.quorate.statemachine.replica.NamedKeys;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.replica.StateCopy;
@@ -251,7 +252,7 @@ final class DrivenLeader implements AutoCloseable {
     }
 
     boolean isMigrating() {
-        return replica.machine().migration() == StoredMigration.Stage.RUNNING;
+        return replica.machine().migration() == MigrationStage.RUNNING;
     }
 
     /** Commits a step of the migration if one is due, and returns true if more are. */

@@ -3,10 +3,10 @@ package io.quorate.tests.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.statemachine.app.MigrationStage;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.replica.ApplyFailedException;
 import io.quorate.statemachine.replica.StoredMigration;
-import io.quorate.statemachine.replica.StoredMigration.Stage;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.tests.kit.Stamps;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -56,11 +56,11 @@ class MigrationTest extends KvReplicas {
 
     /** Also logs steps after the end, as a leader may. */
     private static void finish(Replica replica) {
-        assertThat(replica.machine.migration()).isEqualTo(Stage.RUNNING);
+        assertThat(replica.machine.migration()).isEqualTo(MigrationStage.RUNNING);
         for (int step = 0; step < 5; step++) {
             replica.restart().commit(StoredMigration.STEP);
         }
-        assertThat(replica.machine.migration()).isEqualTo(Stage.DONE);
+        assertThat(replica.machine.migration()).isEqualTo(MigrationStage.DONE);
     }
 
     private static String rows(Replica replica) {
@@ -86,7 +86,7 @@ class MigrationTest extends KvReplicas {
         primary.shipTo(standby);
 
         assertThat(List.of(rows(primary), rows(standby))).containsOnly("a=12 b=2 c=12 x=12 y=12");
-        assertThat(standby.machine.migration()).isEqualTo(Stage.DONE);
+        assertThat(standby.machine.migration()).isEqualTo(MigrationStage.DONE);
     }
 
     @Test
@@ -110,7 +110,7 @@ class MigrationTest extends KvReplicas {
                 half.commit(StoredMigration.STEP);
                 half.restart().change(Operation.CONTINUE);
             }
-            assertThat(half.machine.migration()).isEqualTo(Stage.DONE);
+            assertThat(half.machine.migration()).isEqualTo(MigrationStage.DONE);
         }
 
         assertThat(rows(low)).isEqualTo("a=12 b=12 c=12");
@@ -133,12 +133,12 @@ class MigrationTest extends KvReplicas {
     @Test
     void aRaiseAtLevelTenStoresNothingNewAndMigratesOnceTheLevelAllows() {
         Replica replica = stamps("a");
-        assertThat(replica.machine.migration()).isEqualTo(Stage.DONE);
+        assertThat(replica.machine.migration()).isEqualTo(MigrationStage.DONE);
         raise(replica, VersionSupport.OWNERSHIP, 2);
 
         assertThat(((Committed) replica.commit(StoredMigration.STEP)).result().refused())
                 .isTrue();
-        assertThat(replica.restart().machine.migration()).isEqualTo(Stage.NEEDS_LEVEL);
+        assertThat(replica.restart().machine.migration()).isEqualTo(MigrationStage.NEEDS_LEVEL);
         assertThat(systemKeys(replica)).doesNotContain(ROW.utf8());
 
         raise(replica, LEVEL, 2);
@@ -157,7 +157,7 @@ class MigrationTest extends KvReplicas {
             }
         };
 
-        assertThat(replica.restart().machine.migration()).isEqualTo(Stage.NEEDS_BUILD);
+        assertThat(replica.restart().machine.migration()).isEqualTo(MigrationStage.NEEDS_BUILD);
         assertThatThrownBy(() -> replica.commit(StoredMigration.STEP))
                 .isInstanceOf(UnsupportedVersionException.class)
                 .hasMessageContaining("no migration at apply version 2");
@@ -184,7 +184,7 @@ class MigrationTest extends KvReplicas {
 
         for (Replica replica : List.of(primary, standby)) {
             assertThat(rows(replica)).isEqualTo("a=12 b=12 c=1 x=1 y=1");
-            assertThat(replica.restart().machine.migration()).isEqualTo(Stage.SKIPPED);
+            assertThat(replica.restart().machine.migration()).isEqualTo(MigrationStage.SKIPPED);
         }
         build = () -> new Stamps(3);
         raise(primary.restart(), LEVEL, 3);
@@ -215,7 +215,7 @@ class MigrationTest extends KvReplicas {
         assertThat(running).isEqualTo("01000000020063");
         assertThat(hex(replica.store.view(Keyspace.SYSTEM).get(ROW).orElseThrow()))
                 .isEqualTo("010000000201");
-        assertThat(Stage.SKIPPED.ordinal()).isEqualTo(2);
+        assertThat(MigrationStage.SKIPPED.ordinal()).isEqualTo(2);
         assertThatThrownBy(() -> KeysCommand.decode(StoredMigration.STEP.payload()))
                 .as("an operator's change of keys cannot log a step")
                 .isInstanceOf(CorruptFormatException.class);

@@ -412,7 +412,7 @@ final class Archiver extends RetryingSender {
     private String logPieceName(Lsn lsn) {
         return ArchiveManifest.logPieceName(
                 String.format(Locale.ROOT, "%019d-%s", lsn.value(), unique()),
-                source.shard().shipping().applyVersionAfter(Lsn.ZERO));
+                source.shard().hostedApplication().applyVersionAfter(Lsn.ZERO));
     }
 
     private String unique() {

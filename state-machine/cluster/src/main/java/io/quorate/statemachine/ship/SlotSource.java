@@ -133,7 +133,7 @@ record SlotSource(HostedShard shard, String slot, String target) {
 
     /** Returns true if the apply version was raised after an entry, so that replaying from there needs an older version. */
     boolean wasUpgradedAfter(Lsn lsn) {
-        return shard.shipping().applyVersionAfter(lsn)
+        return shard.hostedApplication().applyVersionAfter(lsn)
                 < shard.status().versions().applyVersion();
     }
 

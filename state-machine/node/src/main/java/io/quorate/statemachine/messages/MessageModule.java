@@ -60,10 +60,9 @@ public final class MessageModule implements NodeModule {
 
     private static Optional<MessageSender> sender(HostedShard replica) {
         return replica.ordering() == Ordering.TOTAL
-                ? replica.shipping()
-                        .leadingApplication()
-                        .filter(MessageSender.class::isInstance)
-                        .map(MessageSender.class::cast)
+                        && replica.hostedApplication().leads()
+                        && replica.hostedApplication().instance() instanceof MessageSender sender
+                ? Optional.of(sender)
                 : Optional.empty();
     }
 
@@ -106,7 +105,7 @@ public final class MessageModule implements NodeModule {
         List<ClusterFinding> findings() {
             long nowMillis = System.currentTimeMillis();
             return tasks.values().stream()
-                    .flatMap(task -> task.replica.shipping().inspection().stream()
+                    .flatMap(task -> task.replica.hostedApplication().inspection().stream()
                             .flatMap(report ->
                                     MessageFindings.of(task.shard, report.messages(), task.courier.reasons(), nowMillis)
                                             .stream()))

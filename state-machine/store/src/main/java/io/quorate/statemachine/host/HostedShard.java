@@ -76,6 +76,11 @@ public interface HostedShard extends ReplicatedLog {
     @Internal
     ShardShipping shipping();
 
+    /** Returns the application's side of a replica that has a total order. API: internal. */
+    default ShardApplication hostedApplication() {
+        throw new UnsupportedOperationException("shard " + descriptor().shard() + " has no total order");
+    }
+
     /** The shard's replication slots, as this replica knows them. */
     @Internal
     List<SlotStatus> slots();

@@ -1,9 +1,6 @@
 package io.quorate.statemachine.host;
 
-import io.quorate.statemachine.app.Application;
-import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.replica.StateCopy;
-import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.log.AppendOutcome;
@@ -27,7 +24,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -37,9 +33,7 @@ public interface ShardShipping {
     Standing standing();
 
     /** Returns the guard's side of the replica. Every replica of a node has one. */
-    default ShardFencing fencing() {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot be fenced");
-    }
+    ShardFencing fencing();
 
     /** As {@link io.quorate.wal.log.ReplicatedLog#tail}, with the entries that are the log's own. */
     CompletableFuture<LogSlice> tail(Lsn from, SliceLimits limits, Duration wait);
@@ -49,29 +43,13 @@ public interface ShardShipping {
      *
      * @throws io.quorate.wal.log.ReadUnavailableException if the replica's state cannot be read
      */
-    default EntryOutcomes outcomes(Lsn first, Lsn last) {
-        return EntryOutcomes.unknownUpTo(last);
-    }
+    EntryOutcomes outcomes(Lsn first, Lsn last);
 
     /** The {@link LogEntry#checksum} of an entry; 0 if this replica has not applied it, or no longer knows it. Fails as {@link #tail} does. */
-    default CompletableFuture<Integer> checksum(Lsn lsn) {
-        return CompletableFuture.completedFuture(0);
-    }
+    CompletableFuture<Integer> checksum(Lsn lsn);
 
     /** Returns the target of the archive that this log had at an earlier primary, if it is now a primary without one. */
-    default Optional<String> endedArchive() {
-        return Optional.empty();
-    }
-
-    /** Returns the oldest apply version that a start or a recovery of this replica may need; empty for a witness. */
-    default Optional<Integer> oldestNeededVersion() {
-        return Optional.empty();
-    }
-
-    /** Returns the apply version that was in force after an entry, or a lower one where that is not known. */
-    default int applyVersionAfter(Lsn lsn) {
-        return 1;
-    }
+    Optional<String> endedArchive();
 
     /** This node's wall time less the shard's cluster time, in milliseconds; where it does not lead, that of the last entry. */
     long clockBehindMillis();
@@ -101,9 +79,7 @@ public interface ShardShipping {
     void copyState(long id, int partBytes, StateCopy.Receiver receiver);
 
     /** Returns true if the replica is to be closed or replaced, which waits until every {@link #copyState} has ended. */
-    default boolean awaitsEndOfCopies() {
-        return false;
-    }
+    boolean awaitsEndOfCopies();
 
     /**
      * Takes what the primary sent, on the standby's leader: in the order of the calls, and all or nothing. A record without entries asks
@@ -121,69 +97,25 @@ public interface ShardShipping {
     CompletableFuture<AppendOutcome> promote(boolean besides, Duration timeout);
 
     /** Promotes a restored shard in the place of another. Like every restored shard, it gets the feature level that keeps its versions new. */
-    default CompletableFuture<AppendOutcome> promoteRestored(Duration timeout) {
-        return promote(false, timeout);
-    }
+    CompletableFuture<AppendOutcome> promoteRestored(Duration timeout);
 
     /** Promotes a standby in a switchover or a split. It needs feature level 9. */
-    default CompletableFuture<AppendOutcome> inherit(Inheritance inheritance, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot inherit");
-    }
+    CompletableFuture<AppendOutcome> inherit(Inheritance inheritance, Duration timeout);
 
     /** Returns the revisions and epochs of the entries applied here. */
-    default Numbering numbering() {
-        return Numbering.FIRST;
-    }
+    Numbering numbering();
 
     /** Returns the keys that splits have left to the shard. */
-    default OwnedKeys ownedKeys() {
-        return OwnedKeys.ALL;
-    }
-
-    /** Returns where the shard's migration stands if this replica is the ready leader of a primary. */
-    default Optional<StoredMigration.Stage> migration() {
-        return Optional.empty();
-    }
-
-    /** Returns the application's report on its state if it makes one, and this replica is the ready leader of a primary. */
-    default Optional<Inspectable.Report> inspection() {
-        return Optional.empty();
-    }
-
-    /** Returns the application, whatever the role of this replica. */
-    default Optional<Application> application() {
-        return Optional.empty();
-    }
-
-    /** Returns the application if this replica is the ready leader of a primary. */
-    default Optional<Application> leadingApplication() {
-        return Optional.empty();
-    }
+    OwnedKeys ownedKeys();
 
     /** Completes on the leader once each synchronous standby has an entry, and fails after the timeout. */
-    default CompletableFuture<Void> awaitStandbys(Lsn lsn, Duration timeout) {
-        return CompletableFuture.allOf();
-    }
-
-    /** Returns true if this build of the application names the keys of its requests. */
-    default boolean namesKeys() {
-        return false;
-    }
-
-    /** Returns the first apply version at which this build of the application trims. */
-    default OptionalInt trimsSinceVersion() {
-        return OptionalInt.empty();
-    }
+    CompletableFuture<Void> awaitStandbys(Lsn lsn, Duration timeout);
 
     /** On the leader, changes which keys the shard keeps. */
-    default CompletableFuture<AppendOutcome> changeKeys(KeysCommand command, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot change its keys");
-    }
+    CompletableFuture<AppendOutcome> changeKeys(KeysCommand command, Duration timeout);
 
     /** Returns the pending timers, which a successor inherits. */
-    default StoredTimers.Summary timers() {
-        return StoredTimers.Summary.NONE;
-    }
+    StoredTimers.Summary timers();
 
     /**
      * Makes a standby of a primary, on its leader: it takes no more appends.
@@ -196,9 +128,7 @@ public interface ShardShipping {
     CompletableFuture<AppendOutcome> succeed(LogHistory successor, Duration timeout);
 
     /** Demotes the shard if the ticket is still valid, or cancels the ticket. */
-    default CompletableFuture<AppendOutcome> applyTicket(DemotionTicket.Command command, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " takes no demotion tickets");
-    }
+    CompletableFuture<AppendOutcome> applyTicket(DemotionTicket.Command command, Duration timeout);
 
     /** What the log of a slot is sent to. */
     enum Receiver {

@@ -2,6 +2,7 @@ package io.quorate.statemachine.replica;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
+import io.quorate.statemachine.app.MigrationStage;
 import io.quorate.statemachine.replica.outcome.BatchOutcome;
 import io.quorate.statemachine.replica.outcome.OutcomeChain;
 import io.quorate.statemachine.replica.outcome.OutcomeCheck;
@@ -312,7 +313,7 @@ public final class ReplicaStateMachine {
     }
 
     /** Returns where the migration stands after the last batch applied. */
-    public StoredMigration.Stage migration() {
+    public MigrationStage migration() {
         return migration.stage();
     }
 

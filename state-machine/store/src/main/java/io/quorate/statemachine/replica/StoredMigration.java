@@ -1,6 +1,7 @@
 package io.quorate.statemachine.replica;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.MigrationStage;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
@@ -39,21 +40,8 @@ public final class StoredMigration {
     public static final LogRecord STEP = LogRecord.sessionless(
             EntryKind.KEYS, new Encoder().u8(0xff).u8(VERSION).toBytes());
 
-    /** Where the migration to the apply version in force stands. The order of the first three is stored. */
-    public enum Stage {
-        RUNNING,
-        /** It has ended, or the application has none. */
-        DONE,
-        /** An operator has skipped a step. Only a further raise begins it again. */
-        SKIPPED,
-        /** It begins when the shard gets {@link VersionSupport#MIGRATIONS}. */
-        NEEDS_LEVEL,
-        /** Another build has begun it, and this one has none at that version. */
-        NEEDS_BUILD
-    }
-
-    private record Row(int applyVersion, Stage stage, Bytes position) {
-        static final Row ABSENT = new Row(0, Stage.DONE, Bytes.EMPTY);
+    private record Row(int applyVersion, MigrationStage stage, Bytes position) {
+        static final Row ABSENT = new Row(0, MigrationStage.DONE, Bytes.EMPTY);
 
         Bytes encode() {
             return new Encoder()
@@ -68,7 +56,7 @@ public final class StoredMigration {
             return Decoder.decode(
                     "the row of a migration",
                     row,
-                    in -> new Row(in.version(VERSION).i32(), in.constant(Stage.values()), in.rest()));
+                    in -> new Row(in.version(VERSION).i32(), in.constant(MigrationStage.values()), in.rest()));
         }
     }
 
@@ -100,14 +88,14 @@ public final class StoredMigration {
         rows = transaction;
     }
 
-    Stage stage() {
+    MigrationStage stage() {
         if (row.applyVersion() == applyVersion()) {
-            return row.stage() == Stage.RUNNING && !canMigrate() ? Stage.NEEDS_BUILD : row.stage();
+            return row.stage() == MigrationStage.RUNNING && !canMigrate() ? MigrationStage.NEEDS_BUILD : row.stage();
         }
         if (!canMigrate()) {
-            return Stage.DONE;
+            return MigrationStage.DONE;
         }
-        return hasLevel() ? Stage.RUNNING : Stage.NEEDS_LEVEL;
+        return hasLevel() ? MigrationStage.RUNNING : MigrationStage.NEEDS_LEVEL;
     }
 
     /** Applies a {@link #STEP}. The leader logs one only if it can migrate, so a replica that cannot must halt. */
@@ -130,24 +118,24 @@ public final class StoredMigration {
         } catch (Exception | Error e) { // of the application, which may not declare a checked one
             throw new ApplyFailedException(application.name(), entry, e);
         }
-        store(rest.isPresent() ? Stage.RUNNING : Stage.DONE, rest.orElse(Bytes.EMPTY));
+        store(rest.isPresent() ? MigrationStage.RUNNING : MigrationStage.DONE, rest.orElse(Bytes.EMPTY));
         return ApplyResult.OK;
     }
 
     /** Leaves the remaining data as it is until the next raise. */
     void stop() {
         if (hasLevel() && !hasEnded()) {
-            store(Stage.SKIPPED, Bytes.EMPTY);
+            store(MigrationStage.SKIPPED, Bytes.EMPTY);
         }
     }
 
-    private void store(Stage stage, Bytes position) {
+    private void store(MigrationStage stage, Bytes position) {
         row = new Row(applyVersion(), stage, position);
         batch.put(Keyspace.SYSTEM, KEY, row.encode());
     }
 
     private boolean hasEnded() {
-        return row.applyVersion() == applyVersion() && row.stage() != Stage.RUNNING;
+        return row.applyVersion() == applyVersion() && row.stage() != MigrationStage.RUNNING;
     }
 
     /** No data is older than version 1. */

@@ -100,8 +100,8 @@ public final class StoredOwnedKeys {
         if (command.operation() == KeysCommand.Operation.CLAIM) {
             OwnedKeys.Rule rule = command.rule().orElseThrow();
             if (isKv || versions.current().featureLevel() < VersionSupport.CLAIMS) {
-                return ApplyResult.refusal("a claim needs feature level " + VersionSupport.CLAIMS
-                        + ", and an application other than kv");
+                return ApplyResult.refusal(
+                        "a claim needs feature level " + VersionSupport.CLAIMS + ", and an application other than kv");
             } else if (owned.rules().contains(rule)) {
                 return ApplyResult.OK;
             } else if (owned.stage() != Stage.DROPPED) {

@@ -71,6 +71,6 @@ final class CutOperations {
     }
 
     private static Optional<Application> senderOf(HostedShard shard) {
-        return shard.shipping().application().filter(MessageSender.class::isInstance);
+        return Optional.of(shard.hostedApplication().instance()).filter(MessageSender.class::isInstance);
     }
 }

@@ -62,8 +62,8 @@ final class HandOverOperations {
                         .map(OwnedKeys::encode),
                 Optional.of(standing.ticket().encode())
                         .filter(any -> status.versions().featureLevel() >= VersionSupport.OWNERSHIP),
-                Optional.of(true).filter(yes -> shard.shipping().namesKeys()),
-                shard.shipping()
+                Optional.of(true).filter(yes -> shard.hostedApplication().namesKeys()),
+                shard.hostedApplication()
                         .inspection()
                         .map(report -> report.messages().inUse())
                         .filter(inUse -> inUse && !shard.shipping().ownedKeys().isAll()));
@@ -94,8 +94,9 @@ final class HandOverOperations {
     }
 
     static HandOverOps.Trims trims(HostedShard shard) {
-        return new HandOverOps.Trims(
-                shard.shipping().trimsSinceVersion().stream().boxed().findAny());
+        return new HandOverOps.Trims(shard.hostedApplication().instance().trimsSinceVersion().stream()
+                .boxed()
+                .findAny());
     }
 
     static AdminReplies.Logged changeKeys(HostedShard shard, HandOverOps.ChangeKeys request, Duration timeout) {

@@ -124,7 +124,8 @@ record HostingOperations(LocalNode node, Function<Optional<PeerId>, ShardHost> h
         try {
             removal.run();
         } catch (IOException e) {
-            throw new AdminException(AdminError.FAILED, "shard " + shard + " cannot be removed: " + NodeProblems.describe(e), e);
+            throw new AdminException(
+                    AdminError.FAILED, "shard " + shard + " cannot be removed: " + NodeProblems.describe(e), e);
         }
         unopened.clear(shard);
         return new ShardOps.Closed(shard);

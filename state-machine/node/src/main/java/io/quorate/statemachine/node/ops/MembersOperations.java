@@ -124,7 +124,8 @@ public final class MembersOperations {
                 .map(shard -> shard.descriptor().shard().value())
                 .toList();
         if (!hosted.isEmpty()) {
-            throw new AdminException(AdminError.REFUSED, "node " + node.identity().node() + " serves " + hosted);
+            throw new AdminException(
+                    AdminError.REFUSED, "node " + node.identity().node() + " serves " + hosted);
         }
         node.dismiss(NodeRecord.textOfRemoved(node.identity().peer()));
         return hello(node);

@@ -1,10 +1,10 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.app.MigrationStage;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
-import io.quorate.statemachine.replica.StoredMigration.Stage;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Ordering;
@@ -40,9 +40,9 @@ public final class MigrationFindings {
                 .flatMap(host -> host.all().stream())
                 .filter(replica -> replica.ordering() == Ordering.TOTAL)
                 .flatMap(replica -> replica
-                        .shipping()
+                        .hostedApplication()
                         .migration()
-                        .filter(stage -> stage != Stage.DONE)
+                        .filter(stage -> stage != MigrationStage.DONE)
                         .flatMap(stage -> of(
                                 replica.descriptor().shard(),
                                 replica.status().versions().applyVersion(),
@@ -51,7 +51,7 @@ public final class MigrationFindings {
                 .toList();
     }
 
-    static Optional<ClusterFinding> of(ShardId shard, int applyVersion, Stage stage) {
+    static Optional<ClusterFinding> of(ShardId shard, int applyVersion, MigrationStage stage) {
         Optional<String> state =
                 switch (stage) {
                     case DONE -> Optional.empty();

@@ -75,8 +75,7 @@ final class PendingOperations {
     }
 
     private static Optional<MessageSender.Queue> queueOf(HostedShard replica, Duration timeout) {
-        return replica.shipping()
-                .application()
+        return Optional.of(replica.hostedApplication().instance())
                 .filter(MessageSender.class::isInstance)
                 .map(MessageSender.class::cast)
                 .map(sender -> sender.queue(query -> {

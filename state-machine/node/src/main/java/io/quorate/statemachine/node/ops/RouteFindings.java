@@ -63,9 +63,9 @@ final class RouteFindings {
 
     private static boolean couldClaim(HostedShard shard) {
         return shard.ordering() == Ordering.TOTAL
-                && shard.shipping().namesKeys()
-                && shard.shipping().migration().isPresent() // Only the ready leader of a primary has this.
-                && shard.shipping().trimsSinceVersion().orElse(Integer.MAX_VALUE)
+                && shard.hostedApplication().namesKeys()
+                && shard.hostedApplication().leads()
+                && shard.hostedApplication().instance().trimsSinceVersion().orElse(Integer.MAX_VALUE)
                         <= shard.status().versions().applyVersion();
     }
 

@@ -23,7 +23,7 @@ final class TableFindings {
         return node.host().stream()
                 .flatMap(host -> host.all().stream())
                 .filter(replica -> replica.ordering() == Ordering.TOTAL)
-                .flatMap(replica -> replica.shipping().inspection().stream()
+                .flatMap(replica -> replica.hostedApplication().inspection().stream()
                         .flatMap(report -> of(replica.descriptor().shard(), report, nowMillis).stream()))
                 .toList();
     }

@@ -6,6 +6,7 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.Versions;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.status.NeededVersions;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ShardApplication;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.host.SlotStatus;
@@ -85,6 +86,7 @@ public final class VersionOperations {
             return Optional.empty();
         }
         ShardShipping shipping = shard.shipping();
+        ShardApplication application = shard.hostedApplication();
         Map<String, Integer> standbys = new HashMap<>();
         Map<String, Integer> archives = new HashMap<>();
         for (SlotStatus listed : status.leads() ? shard.slots() : List.<SlotStatus>of()) {
@@ -93,7 +95,7 @@ public final class VersionOperations {
                     .map(ShipProgress::replaysAfter)
                     .orElse(Lsn.ZERO);
             if (ArchiveTarget.isOne(slot.target())) {
-                archives.put(slot.name(), shipping.applyVersionAfter(base));
+                archives.put(slot.name(), application.applyVersionAfter(base));
             } else if (!slot.target().isEmpty()) {
                 // The slot knows a standby's position while no sender has heard from it.
                 Lsn last = new Lsn(Math.max(base.value(), slot.confirmed().value()));
@@ -101,10 +103,10 @@ public final class VersionOperations {
                         slot.name(),
                         last.compareTo(status.applied()) >= 0
                                 ? status.versions().applyVersion()
-                                : shipping.applyVersionAfter(last));
+                                : application.applyVersionAfter(last));
             }
         }
-        return shipping.oldestNeededVersion().map(own -> new NeededVersions(own, standbys, archives));
+        return application.oldestNeededVersion().map(own -> new NeededVersions(own, standbys, archives));
     }
 
     /**

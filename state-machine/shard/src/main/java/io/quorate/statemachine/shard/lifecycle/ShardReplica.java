@@ -5,6 +5,7 @@ import io.quorate.statemachine.host.AppendListener;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.host.RecentFailures;
+import io.quorate.statemachine.host.ShardApplication;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.host.VersionSurvey;
@@ -161,7 +162,8 @@ final class ShardReplica implements HostedShard, GroupEvents {
                         && isPrimary
                         && health.problem().isEmpty()
                         && gate.refusal().isEmpty()
-                ? Optional.of(standing.history().tokenOf(state.facts().numbering().epochOf(epoch.getAsLong())))
+                ? Optional.of(
+                        standing.history().tokenOf(state.facts().numbering().epochOf(epoch.getAsLong())))
                 : Optional.empty();
     }
 
@@ -233,6 +235,11 @@ final class ShardReplica implements HostedShard, GroupEvents {
     @Override
     public ShardShipping shipping() {
         return shipping;
+    }
+
+    @Override
+    public ShardApplication hostedApplication() {
+        return new ReplicaApplication(state, appends);
     }
 
     @Override
@@ -409,7 +416,9 @@ final class ShardReplica implements HostedShard, GroupEvents {
         if (state.feed().hasSinks()) {
             state.feed().leads(leadership());
         }
-        return hasDeadlines() || state.facts().timers().pending() > 0 || state.feed().hasSinks();
+        return hasDeadlines()
+                || state.facts().timers().pending() > 0
+                || state.feed().hasSinks();
     }
 
     private boolean hasDeadlines() {

@@ -165,7 +165,8 @@ public final class ShardReads {
                 }
             });
         }
-        return reached.thenRun(() -> state.facts().numbering().lsnOf(revision).orElseThrow(() -> otherHistory(revision)));
+        return reached.thenRun(
+                () -> state.facts().numbering().lsnOf(revision).orElseThrow(() -> otherHistory(revision)));
     }
 
     private ReadUnavailableException otherHistory(long revision) {

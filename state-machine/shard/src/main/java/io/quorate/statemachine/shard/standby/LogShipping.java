@@ -1,12 +1,9 @@
 package io.quorate.statemachine.shard.standby;
 
-import io.quorate.statemachine.app.Application;
-import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.host.ShardFencing;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
 import io.quorate.statemachine.host.ShipProgress;
-import io.quorate.statemachine.replica.NamedKeys;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.shard.ShardContext;
@@ -56,7 +53,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -143,16 +139,6 @@ public final class LogShipping implements ShardShipping {
     @Override
     public CompletableFuture<Integer> checksum(Lsn lsn) {
         return checksums.of(lsn);
-    }
-
-    @Override
-    public Optional<Integer> oldestNeededVersion() {
-        return state.isWitness() ? Optional.empty() : Optional.of(state.oldestNeededVersion());
-    }
-
-    @Override
-    public int applyVersionAfter(Lsn lsn) {
-        return state.applyVersionAfter(lsn);
     }
 
     @Override
@@ -412,38 +398,8 @@ public final class LogShipping implements ShardShipping {
     }
 
     @Override
-    public Optional<io.quorate.statemachine.replica.StoredMigration.Stage> migration() {
-        return appends.isCurrent() && !standing().standby() ? Optional.of(state.facts().migration()) : Optional.empty();
-    }
-
-    @Override
-    public Optional<Inspectable.Report> inspection() {
-        return migration().flatMap(leads -> state.reader().inspection());
-    }
-
-    @Override
-    public Optional<Application> application() {
-        return Optional.of(state.application());
-    }
-
-    @Override
-    public Optional<Application> leadingApplication() {
-        return migration().map(leads -> state.application());
-    }
-
-    @Override
     public CompletableFuture<Void> awaitStandbys(Lsn lsn, Duration timeout) {
         return appends.standbys().await(lsn, System.nanoTime() + timeout.toNanos());
-    }
-
-    @Override
-    public boolean namesKeys() {
-        return NamedKeys.areNamedBy(state.application());
-    }
-
-    @Override
-    public OptionalInt trimsSinceVersion() {
-        return state.application().trimsSinceVersion();
     }
 
     @Override

@@ -40,7 +40,8 @@ record ReserveUse(ShardContext shard) {
         try {
             Work work = Work.of("freesSpace", shard.descriptor().shard(), Work.Pace.PROMPT);
             return shard.node().executors().threads().watch().get(work, () -> shard.state()
-                    .application().freesSpace(command));
+                    .application()
+                    .freesSpace(command));
         } catch (Exception | Error malformed) {
             return false;
         }

@@ -174,7 +174,8 @@ public final class ShardAppends {
             }
             listener.completed(
                     position,
-                    lease.checked(doubtIfKeyWasDropped(outcome, shard.state().facts().hasDroppedIdempotencyKeys())));
+                    lease.checked(
+                            doubtIfKeyWasDropped(outcome, shard.state().facts().hasDroppedIdempotencyKeys())));
         };
         for (int i = 0; i < records.size(); i++) {
             internal |= records.get(i).kind().isInternal() || StoredWallClock.isReading(records.get(i));
@@ -425,7 +426,8 @@ public final class ShardAppends {
     /** Such an append waits for apply, which rejects it. */
     private boolean isForeign(LogRecord record) {
         return KvOwnership.appliesTo(shard.descriptor().application())
-                && KvOwnership.objection(shard.state().facts().ownedKeys(), record).isPresent();
+                && KvOwnership.objection(shard.state().facts().ownedKeys(), record)
+                        .isPresent();
     }
 
     private AppendOutcome withRevision(AppendOutcome outcome) {

@@ -67,7 +67,9 @@ public final class ShardTime {
         return new ShardTimes(
                 shard.node().wallClock().millis(),
                 idle.clusterTimeMillis(),
-                shard.state().application().usesWallClock() ? shard.state().facts().wallClockMillis() : OptionalLong.empty(),
+                shard.state().application().usesWallClock()
+                        ? shard.state().facts().wallClockMillis()
+                        : OptionalLong.empty(),
                 shard.state().facts().oldestKeyMillisIfFull());
     }
 

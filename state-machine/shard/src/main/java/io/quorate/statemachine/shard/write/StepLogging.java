@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.write;
 
+import io.quorate.statemachine.app.MigrationStage;
 import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -56,7 +57,7 @@ public final class StepLogging {
     }
 
     private boolean isMigrating() {
-        return shard.state().facts().migration() == StoredMigration.Stage.RUNNING;
+        return shard.state().facts().migration() == MigrationStage.RUNNING;
     }
 
     private void append(LogRecord step) {

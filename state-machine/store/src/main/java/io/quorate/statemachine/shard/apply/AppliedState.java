@@ -31,7 +31,6 @@ import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.AppendOutcome;
-import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.LogVersions;

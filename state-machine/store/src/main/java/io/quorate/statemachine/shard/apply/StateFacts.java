@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard.apply;
 
+import io.quorate.statemachine.app.MigrationStage;
 import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
-import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.replica.StoredVersionSteps;
 import io.quorate.wal.log.LogVersions;
@@ -50,7 +50,7 @@ public record StateFacts(
         OptionalLong wallClockMillis,
         Numbering numbering,
         OwnedKeys ownedKeys,
-        StoredMigration.Stage migration,
+        MigrationStage migration,
         Optional<String> exhaustedSessionLimit,
         Optional<StoredVersionSteps> versionSteps) {
     /** An entry whose checksum is stored with the state, and so is known when the log no longer has it; 0 if it is not known. */
@@ -105,7 +105,7 @@ public record StateFacts(
                 OptionalLong.empty(),
                 Numbering.FIRST,
                 OwnedKeys.ALL,
-                StoredMigration.Stage.DONE,
+                MigrationStage.DONE,
                 Optional.empty(),
                 Optional.empty());
     }

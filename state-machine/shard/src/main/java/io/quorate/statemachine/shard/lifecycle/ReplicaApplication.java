@@ -1,0 +1,49 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.Inspectable;
+import io.quorate.statemachine.app.MigrationStage;
+import io.quorate.statemachine.host.ShardApplication;
+import io.quorate.statemachine.replica.NamedKeys;
+import io.quorate.statemachine.shard.apply.AppliedState;
+import io.quorate.statemachine.shard.write.ShardAppends;
+import io.quorate.wal.log.Lsn;
+import java.util.Optional;
+
+/** The {@link ShardApplication} of one replica. */
+record ReplicaApplication(AppliedState state, ShardAppends appends) implements ShardApplication {
+    @Override
+    public Application instance() {
+        return state.application();
+    }
+
+    @Override
+    public boolean leads() {
+        return appends.isCurrent() && !state.facts().standing().standby();
+    }
+
+    @Override
+    public Optional<MigrationStage> migration() {
+        return leads() ? Optional.of(state.facts().migration()) : Optional.empty();
+    }
+
+    @Override
+    public Optional<Inspectable.Report> inspection() {
+        return leads() ? state.reader().inspection() : Optional.empty();
+    }
+
+    @Override
+    public boolean namesKeys() {
+        return NamedKeys.areNamedBy(instance());
+    }
+
+    @Override
+    public Optional<Integer> oldestNeededVersion() {
+        return state.isWitness() ? Optional.empty() : Optional.of(state.oldestNeededVersion());
+    }
+
+    @Override
+    public int applyVersionAfter(Lsn lsn) {
+        return state.applyVersionAfter(lsn);
+    }
+}
