@@ -95,6 +95,9 @@ class ApiMarksTest {
                     "io.quorate.statemachine.cluster.status.NodeStatus shows io.quorate.statemachine.",
                     "two parts of the reply are for the product's own commands; marked internal there"),
             Map.entry(
+                    "io.quorate.statemachine.host.HostedShard shows io.quorate.statemachine.host.ShardApplication",
+                    "the node's own modules and findings ask it; marked internal there"),
+            Map.entry(
                     "io.quorate.statemachine.host.HostedShard shows io.quorate.statemachine.host.ShardShipping",
                     "standbys and archives are the node's own, which sends to them; marked internal there"),
             Map.entry(

@@ -15,22 +15,16 @@ public interface ShardFencing {
     CompletableFuture<AppendOutcome> change(ShardGuard.Swap swap, Duration timeout);
 
     /** Keeps this leader of a standby from taking its primary's silence for a failure, until the primary is heard again. */
-    default void stopWaitingForPrimary() {
-        throw new UnsupportedOperationException(getClass().getName() + " waits for no primary");
-    }
+    void stopWaitingForPrimary();
 
     /** A linearizable read barrier that also passes on a standby and on a fenced primary. */
     CompletableFuture<Void> catchUp(Duration timeout);
 
     /** Completes when a majority has confirmed that this replica leads. Unlike {@link #catchUp}, it waits for no entry to be applied. */
-    default CompletableFuture<Void> confirmLeader(Duration timeout) {
-        return catchUp(timeout);
-    }
+    CompletableFuture<Void> confirmLeader(Duration timeout);
 
     /** Returns the epoch in which this replica leads, once it has applied the entries of all earlier leaders. */
-    default OptionalLong readyEpoch() {
-        return OptionalLong.empty();
-    }
+    OptionalLong readyEpoch();
 
     /** Lets this replica serve under that guard until {@link System#nanoTime} reaches the given time. */
     void extendLease(ShardGuard guard, long untilNanos);
@@ -45,17 +39,11 @@ public interface ShardFencing {
     void reportProblems(int count);
 
     /** Returns the count that was reported last. */
-    default int problems() {
-        return 0;
-    }
+    int problems();
 
     /** Says which slots lead to the standby of a primary's guard, whose terms the shard cannot read. */
-    default void cover(ShardGuard guard, Predicate<Slot> slots) {
-        // By default, no slot is known to be covered or not, so nothing is sent to an empty standby.
-    }
+    void cover(ShardGuard guard, Predicate<Slot> slots);
 
     /** Returns whether a slot leads to the standby of this guard; empty until {@link #cover} was called for the guard. */
-    default Optional<Boolean> covers(ShardGuard guard, Slot slot) {
-        return Optional.empty();
-    }
+    Optional<Boolean> covers(ShardGuard guard, Slot slot);
 }

@@ -155,16 +155,16 @@ final class HostTicks {
     }
 
     private void checkpointIfDue(ServedReplicas.Served hosted, long nowNanos) {
-        boolean upgraded = hosted.driver().state().needsCheckpointForVersion()
-                && !hosted.driver().health().isParked();
+        AppliedState state = hosted.driver().state();
+        boolean upgraded =
+                state.needsCheckpointForVersion() && !hosted.driver().health().isParked();
         if (upgraded && hosted.checkpoints().beginsAtOnce(nowNanos)) {
             space.checkpoint(hosted.shard(), hosted.checkpoints());
         } else if (hosted.checkpoints()
                 .isDue(
-                        hosted.shard().bytesSinceCheckpoint(),
+                        state.bytesSinceCheckpoint(),
                         nowNanos,
                         lives.served().all().size())) {
-            AppliedState state = hosted.driver().state();
             space.compactAndCheckpoint(
                     hosted.shard(), hosted.checkpoints(), state.upkeep(), state::bytesSinceCheckpoint);
         }

@@ -366,11 +366,6 @@ final class ShardReplica implements HostedShard, GroupEvents {
         return health.ranOutOfSpace();
     }
 
-    /** Bytes applied since the last checkpoint. */
-    long bytesSinceCheckpoint() {
-        return state.bytesSinceCheckpoint();
-    }
-
     Activity activity() {
         return health.activity();
     }
