@@ -3,7 +3,6 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.cluster.bootstrap.ClaimFile;
 import io.quorate.statemachine.cluster.bootstrap.ClusterBootstrap;
 import io.quorate.statemachine.cluster.bootstrap.NodeClaim;
-import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.identity.NodeDirectory;
@@ -17,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,14 +57,14 @@ public final class ClaimedNode {
 
     public void addTo(NodeOperations operations) {
         operations.serve(NodeClaim.CLAIM, request -> {
-            answer(request, operations::hello);
-            return operations.hello();
+            answer(request);
+            return MembersOperations.hello(node);
         });
         operations.status().report(this::findings);
         operations.status().report(this::awaitsItsCluster);
     }
 
-    private synchronized void answer(NodeClaim request, Supplier<NodeOps.Hello> self) {
+    private synchronized void answer(NodeClaim request) {
         Optional<NodeClaim.Formed> formed = node.host()
                 .map(ShardHost::addresses)
                 .map(book -> new NodeClaim.Formed(
@@ -77,7 +75,7 @@ public final class ClaimedNode {
                         && bootstrap.filter(ClusterBootstrap::isPending).isEmpty()) {
             return;
         }
-        NodeClaim.Verdict verdict = request.judge(self.get(), formed);
+        NodeClaim.Verdict verdict = request.judge(MembersOperations.hello(node), formed);
         if (verdict == NodeClaim.Verdict.REPORT) {
             rival = Optional.of(new Rival(request.claimant(), System.nanoTime()));
         } else if (verdict == NodeClaim.Verdict.STOP) {

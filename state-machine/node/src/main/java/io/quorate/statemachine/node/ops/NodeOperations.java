@@ -121,7 +121,7 @@ public final class NodeOperations implements AdminHandler {
         this.applications = applications;
         this.status = new StatusOperation(node, unopened, access);
         serve(StatusRequest.STATUS, status::answer);
-        serve(NodeOps.HELLO, request -> hello());
+        serve(NodeOps.HELLO, request -> MembersOperations.hello(node));
         serve(NodeOps.MEMBERS, request -> MembersOperations.answer(node));
         serve(NodeOps.JOIN, request -> MembersOperations.join(node, request));
         serve(NodeOps.DISMISS, request -> MembersOperations.dismiss(node, shardsOfMeant(request.peer())));
@@ -414,10 +414,6 @@ public final class NodeOperations implements AdminHandler {
                 : text.substring(0, MOST_AUDITED) + "... (" + text.length() + " characters)";
     }
 
-    NodeOps.Hello hello() {
-        return MembersOperations.hello(node);
-    }
-
     private void checkCluster(ClusterId meant) {
         Optional<ClusterId> mine = node.identity().cluster();
         if (mine.isPresent() && !mine.get().equals(meant)) {
@@ -512,17 +508,10 @@ public final class NodeOperations implements AdminHandler {
         try {
             return future.join();
         } catch (CompletionException e) {
-            String name = "FAILED";
             if (e.getCause() instanceof MembershipException failure) {
-                name = nameOf(failure.fate());
+                throw new AdminException(nameOf(failure.fate()), what + ": " + failure.getMessage(), e);
             }
-            throw new AdminException(
-                    name,
-                    what + ": "
-                            + (name.equals("FAILED")
-                                    ? NodeProblems.describe(e.getCause())
-                                    : e.getCause().getMessage()),
-                    e);
+            throw new AdminException("FAILED", what + ": " + NodeProblems.describe(e.getCause()), e);
         }
     }
 

@@ -13,7 +13,7 @@ final class PeriodicDuties {
         StateFacts facts = state.facts();
         return state.isWitness()
                 || state.feed().hasSinks()
-                || state.facts().timers().pending() > 0
+                || facts.timers().pending() > 0
                 || !facts.slots().isEmpty()
                 || !facts.objects().equals(Listing.EMPTY)
                 || facts.standing().standby()

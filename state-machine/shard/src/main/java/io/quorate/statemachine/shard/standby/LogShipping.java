@@ -2,7 +2,6 @@ package io.quorate.statemachine.shard.standby;
 
 import io.quorate.statemachine.host.ShardFencing;
 import io.quorate.statemachine.host.ShardShipping;
-import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredTimers;
@@ -158,30 +157,23 @@ public final class LogShipping implements ShardShipping {
 
     @Override
     public ShippedEntries shipped(int before, List<LogEntry> entries) {
-        Set<Lsn> skipped = entries.isEmpty()
-                ? Set.of()
-                : state.reader()
-                        .skipped(
-                                entries.get(0).lsn(),
-                                entries.get(entries.size() - 1).lsn());
-        List<Numbering.Step> steps = entries.isEmpty()
-                ? List.of()
-                : numbering()
-                        .within(
-                                entries.get(0).lsn(),
-                                entries.get(entries.size() - 1).lsn());
-        return new ShippedEntries(standing().history(), before, entries, skipped, steps, outcomesOf(entries));
+        if (entries.isEmpty()) {
+            return new ShippedEntries(standing().history(), before, entries, Set.of(), List.of(), List.of());
+        }
+        Lsn first = entries.get(0).lsn();
+        Lsn last = entries.get(entries.size() - 1).lsn();
+        Set<Lsn> skipped = state.reader().skipped(first, last);
+        List<Numbering.Step> steps = numbering().within(first, last);
+        return new ShippedEntries(
+                standing().history(), before, entries, skipped, steps, outcomesOf(entries, first, last));
     }
 
     /** A few digests are enough, because each covers all before it. */
-    private List<OutcomeDigest> outcomesOf(List<LogEntry> entries) {
-        if (entries.isEmpty() || state.facts().versions().featureLevel() < VersionSupport.OUTCOMES) {
+    private List<OutcomeDigest> outcomesOf(List<LogEntry> entries, Lsn first, Lsn last) {
+        if (state.facts().versions().featureLevel() < VersionSupport.OUTCOMES) {
             return List.of();
         }
-        List<OutcomeDigest> known = state.outcomes()
-                .between(
-                        entries.get(0).lsn().value(),
-                        entries.get(entries.size() - 1).lsn().value());
+        List<OutcomeDigest> known = state.outcomes().between(first.value(), last.value());
         if (known.isEmpty()
                 || hasWriteBeforeRaise(entries, known.get(known.size() - 1).origin())) {
             return List.of();
