@@ -50,7 +50,18 @@ class DrainTest {
     private HostedShard shard(Peer leader, Peer... others) {
         List<Peer> peers = Stream.concat(Stream.of(SELF), Stream.of(others)).toList();
         LogStatus status = new LogStatus(
-                SELF.id(), Optional.of(leader.id()), 1, Lsn.ZERO, 0, 0, 0, peers, LogVersions.FIRST, Optional.empty());
+                SELF.id(),
+                Optional.of(leader.id()),
+                1,
+                Lsn.ZERO,
+                0,
+                0,
+                0,
+                peers,
+                LogVersions.FIRST,
+                Optional.empty(),
+                Optional.empty(),
+                0);
         ShardDescriptor descriptor = new ShardDescriptor(
                 new ClusterId(UUID.randomUUID()), new ShardId("s"), Generation.FIRST, "kv", List.of(SELF));
         Membership membership = planted(Membership.class, (called, args) -> {

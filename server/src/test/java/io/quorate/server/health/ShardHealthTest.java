@@ -27,8 +27,20 @@ class ShardHealthTest {
     }
 
     private static LogStatus status(
-            Optional<PeerId> leader, long applied, long committed, List<Peer> peers, Optional<String> problem) {
-        return new LogStatus(N1, leader, 3, new Lsn(applied), applied, committed, 0, peers, LogVersions.FIRST, problem);
+            Optional<PeerId> leader, long applied, long committed, List<Peer> peers, Optional<ReplicaProblem> problem) {
+        return new LogStatus(
+                N1,
+                leader,
+                3,
+                new Lsn(applied),
+                applied,
+                committed,
+                0,
+                peers,
+                LogVersions.FIRST,
+                problem.map(ReplicaProblem::text),
+                problem.map(ReplicaProblem::kind),
+                0);
     }
 
     private static ShardHealth judge(LogStatus status) {
@@ -83,7 +95,12 @@ class ShardHealthTest {
 
     @Test
     void whatTheReplicaComplainsOfIsUnhealthy() {
-        ShardHealth health = judge(status(Optional.of(N2), 5, 5, BOTH, Optional.of("its Raft division is closed")));
+        ShardHealth health = judge(status(
+                Optional.of(N2),
+                5,
+                5,
+                BOTH,
+                Optional.of(new ReplicaProblem(ReplicaProblem.Kind.FAILED, "its Raft division is closed"))));
         assertThat(health.healthy()).isFalse();
         assertThat(health.problems()).containsExactly("its Raft division is closed");
     }
@@ -91,14 +108,25 @@ class ShardHealthTest {
     @Test
     void aLeaderThatCannotSendACheckpointIsUnhealthyButStaysReady() {
         String problem = "the checkpoint transfer to n2 failed 3 times in a row and is retried: its disk is full";
-        ShardHealth health = judge(status(Optional.of(N1), 5, 5, BOTH, Optional.of(problem)));
+        ShardHealth health = judge(status(
+                Optional.of(N1), 5, 5, BOTH, Optional.of(new ReplicaProblem(ReplicaProblem.Kind.WARNING, problem))));
         assertThat(health.healthy()).isFalse();
         assertThat(health.ready()).isTrue();
         assertThat(health.problems()).containsExactly(problem);
-        assertThat(judge(status(Optional.of(N1), 5, 1006, BOTH, Optional.of(problem)))
+        assertThat(judge(status(
+                                Optional.of(N1),
+                                5,
+                                1006,
+                                BOTH,
+                                Optional.of(new ReplicaProblem(ReplicaProblem.Kind.WARNING, problem))))
                         .ready())
                 .isFalse();
-        assertThat(judge(status(Optional.of(N1), 5, 5, BOTH, Optional.of("disk full")))
+        assertThat(judge(status(
+                                Optional.of(N1),
+                                5,
+                                5,
+                                BOTH,
+                                Optional.of(new ReplicaProblem(ReplicaProblem.Kind.FAILED, "disk full"))))
                         .ready())
                 .isFalse();
     }

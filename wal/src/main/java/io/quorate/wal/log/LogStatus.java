@@ -51,33 +51,6 @@ public record LogStatus(
         }
     }
 
-    /** Creates a status whose problem, if it has one, is classified by the messages of release 0.3. */
-    public LogStatus(
-            PeerId self,
-            Optional<PeerId> leader,
-            long epoch,
-            Lsn applied,
-            long appliedIndex,
-            long committedIndex,
-            long receivedBytes,
-            List<Peer> peers,
-            LogVersions versions,
-            Optional<String> health) {
-        this(
-                self,
-                leader,
-                epoch,
-                applied,
-                appliedIndex,
-                committedIndex,
-                receivedBytes,
-                peers,
-                versions,
-                health,
-                health.map(LegacyMessages::kindOf),
-                0);
-    }
-
     /** Returns what is wrong with the replica, with its kind. */
     @Internal
     public Optional<ReplicaProblem> problem() {

@@ -182,7 +182,18 @@ final class TestShard implements HostedShard, AutoCloseable {
     @Override
     public LogStatus status() {
         return new LogStatus(
-                self, log.leader(), log.epoch(), log.lsn(), 0, 0, 0, peers, LogVersions.FIRST, Optional.empty());
+                self,
+                log.leader(),
+                log.epoch(),
+                log.lsn(),
+                0,
+                0,
+                0,
+                peers,
+                LogVersions.FIRST,
+                Optional.empty(),
+                Optional.empty(),
+                0);
     }
 
     @Override

@@ -49,22 +49,7 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
      * @param memory that all stores of this factory share
      */
     public RocksDbStateStoreFactory(RocksDbMemory memory) {
-        this(memory, RowCaching.ON);
-    }
-
-    /** The same, with a choice about the row cache. */
-    public RocksDbStateStoreFactory(RocksDbMemory memory, RowCaching caching) {
-        this(memory, Optional.empty(), caching, HeapShares.ofJvm());
-    }
-
-    /** @param directIo false to read and write all files through the page cache, as happens anyway where a file system refuses direct I/O */
-    public RocksDbStateStoreFactory(RocksDbMemory memory, boolean directIo) {
-        this(memory, directIo, RowCaching.ON);
-    }
-
-    /** The same, with a choice about the row cache. */
-    public RocksDbStateStoreFactory(RocksDbMemory memory, boolean directIo, RowCaching caching) {
-        this(memory, Optional.of(directIo), caching, HeapShares.ofJvm());
+        this(memory, Optional.empty(), RowCaching.ON, HeapShares.ofJvm());
     }
 
     RocksDbStateStoreFactory(RocksDbMemory memory, Optional<Boolean> directIo, RowCaching caching, HeapShares heap) {

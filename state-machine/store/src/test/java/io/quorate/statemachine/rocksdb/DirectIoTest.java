@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -118,7 +119,8 @@ class DirectIoTest {
     void theSwitchReachesRocksDb(boolean enabled) throws IOException {
         boolean direct = enabled && DirectIo.WHERE_POSSIBLE.worksIn(directory);
         Path live = directory.resolve("live");
-        try (RocksDbStateStoreFactory stores = new RocksDbStateStoreFactory(RocksDbMemory.local(), enabled);
+        try (RocksDbStateStoreFactory stores = new RocksDbStateStoreFactory(
+                        RocksDbMemory.local(), Optional.of(enabled), RowCaching.ON, HeapShares.ofJvm());
                 StateStore store = stores.open(live, Optional.empty())) {
             States.put(store, 0, States.key(0), States.key(0));
             assertThat(DirectoryFiles.list(live))

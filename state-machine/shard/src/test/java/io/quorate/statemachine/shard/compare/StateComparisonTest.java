@@ -95,7 +95,18 @@ class StateComparisonTest {
 
         void restart() {
             LogStatus status = new LogStatus(
-                    id, Optional.empty(), 1, Lsn.ZERO, 0, 0, 0, shard.peers(), LogVersions.FIRST, Optional.empty());
+                    id,
+                    Optional.empty(),
+                    1,
+                    Lsn.ZERO,
+                    0,
+                    0,
+                    0,
+                    shard.peers(),
+                    LogVersions.FIRST,
+                    Optional.empty(),
+                    Optional.empty(),
+                    0);
             HostedShard hosted = (HostedShard) Proxy.newProxyInstance(
                     getClass().getClassLoader(),
                     new Class<?>[] {HostedShard.class},
