@@ -1,5 +1,6 @@
 package io.quorate.failover.backup;
 
+import io.quorate.wal.io.ChecksumHeader;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.failover.calls.StoredPolicy;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
@@ -14,7 +15,6 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.TierPolicy;
 import java.io.IOException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,8 +47,8 @@ record BackupManifest(
         Optional<ScheduleDeclaration> schedule,
         Optional<Succession> succession,
         @IfSet List<String> provenRoutes) {
-    private static final String MAGIC = "QUORATE-BACKUP 1 ";
-    private static final String SCHEDULED_MAGIC = "QUORATE-BACKUP 2 ";
+    private static final ChecksumHeader HEADER = new ChecksumHeader("QUORATE-BACKUP 1");
+    private static final ChecksumHeader SCHEDULED_HEADER = new ChecksumHeader("QUORATE-BACKUP 2");
 
     /**
      * Where a scheduled backup stands among those of its cluster.
@@ -207,26 +207,19 @@ record BackupManifest(
 
     Bytes encode() {
         String json = AdminJson.write(this).toPrettyString() + "\n";
-        return Bytes.utf8(header(scheduled ? SCHEDULED_MAGIC : MAGIC, Bytes.utf8(json)) + json);
-    }
-
-    private static String header(String magic, Bytes json) {
-        return magic + HexFormat.of().toHexDigits(json.crc32c()) + "\n";
+        return (scheduled ? SCHEDULED_HEADER : HEADER).wrap(json);
     }
 
     static BackupManifest decode(Bytes stored) throws IOException {
         String text = stored.utf8();
-        String magic = text.startsWith(SCHEDULED_MAGIC) ? SCHEDULED_MAGIC : MAGIC;
-        if (!text.startsWith(magic)) {
+        ChecksumHeader header = SCHEDULED_HEADER.begins(text) ? SCHEDULED_HEADER : HEADER;
+        if (!header.begins(text)) {
             throw new IOException(
                     text.startsWith("QENC")
                             ? "it is encrypted; pass --key"
                             : "its manifest is not of version 1 or 2, so it is damaged or a newer build wrote it");
         }
-        String json = text.substring(text.indexOf('\n') + 1);
-        if (!text.startsWith(header(magic, Bytes.utf8(json)))) {
-            throw new IOException("its manifest is damaged: the checksum does not match");
-        }
+        String json = header.unwrap(text).orElseThrow(() -> new IOException("its manifest is damaged: the checksum does not match"));
         return AdminJson.read(new ObjectMapper().readTree(json), BackupManifest.class);
     }
 }

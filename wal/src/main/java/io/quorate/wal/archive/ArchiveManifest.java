@@ -1,5 +1,6 @@
 package io.quorate.wal.archive;
 
+import io.quorate.wal.io.ChecksumHeader;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.ArchivePiece.Kind;
 import io.quorate.wal.log.Bytes;
@@ -41,8 +42,8 @@ public record ArchiveManifest(
         LogHistory history,
         List<ArchivePiece> pieces,
         WallTimes times) {
-    private static final String MAGIC = "QUORATE-ARCHIVE 2 ";
-    private static final String FIRST_MAGIC = "QUORATE-ARCHIVE 1 ";
+    private static final ChecksumHeader HEADER = new ChecksumHeader("QUORATE-ARCHIVE 2");
+    private static final ChecksumHeader FIRST_HEADER = new ChecksumHeader("QUORATE-ARCHIVE 1");
     private static final String CLOCK = "clock ";
     private static final Pattern FIRST_VERSION = Pattern.compile("\\.v(\\d{1,9})$");
 
@@ -313,23 +314,18 @@ public record ArchiveManifest(
                     piece.name(),
                     piece.objects()));
         }
-        return Bytes.utf8(MAGIC
-                + String.format(Locale.ROOT, "%08x", Bytes.utf8(text.toString()).crc32c()) + "\n" + text);
+        return HEADER.wrap(text.toString());
     }
 
     /** @throws CorruptFormatException if it is not intact, or of a newer build */
     static ArchiveManifest decode(long version, Bytes bytes) {
         String text = bytes.utf8();
-        int line = text.indexOf('\n');
-        if (!(text.startsWith(MAGIC) || text.startsWith(FIRST_MAGIC)) || line < 0) {
+        ChecksumHeader header = FIRST_HEADER.begins(text) ? FIRST_HEADER : HEADER;
+        if (!header.begins(text)) {
             throw new CorruptFormatException(
                     "it is no manifest of version 1 or 2; is it of a newer build, or encrypted?");
         }
-        String body = text.substring(line + 1);
-        if (!text.substring(MAGIC.length(), line)
-                .equals(String.format(Locale.ROOT, "%08x", Bytes.utf8(body).crc32c()))) {
-            throw new CorruptFormatException("its checksum is not that of its content");
-        }
+        String body = header.unwrap(text).orElseThrow(() -> new CorruptFormatException("its checksum is not that of its content"));
         try {
             List<String> lines = body.lines().toList();
             String[] shard = lines.get(0).split(" ");
@@ -337,10 +333,10 @@ public record ArchiveManifest(
                     Bytes.wrap(HexFormat.of().parseHex(lines.get(1).split(" ")[1])));
             List<ArchivePiece> pieces = lines.stream()
                     .skip(2)
-                    .filter(one -> text.startsWith(FIRST_MAGIC) || !one.startsWith(CLOCK))
+                    .filter(one -> header.equals(FIRST_HEADER) || !one.startsWith(CLOCK))
                     .map(ArchiveManifest::piece)
                     .toList();
-            List<WallTimes.Span> spans = text.startsWith(FIRST_MAGIC)
+            List<WallTimes.Span> spans = header.equals(FIRST_HEADER)
                     ? List.of(new WallTimes.Span(new Lsn(1), 0, 0, 0, true))
                     : lines.stream()
                             .filter(one -> one.startsWith(CLOCK))

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.lineage;
 
+import io.quorate.wal.io.ChecksumHeader;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.lineage.core.Family;
 import io.quorate.statemachine.lineage.core.Side;
@@ -7,7 +8,6 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 public record ArchiveOrigin(
         ClusterId cluster, SavedFamily saved, @IfSet List<SavedFamily> predecessors) {
     static final int MAX_BYTES = 256 << 10;
+    private static final ChecksumHeader HEADER = new ChecksumHeader("QUORATE-ORIGIN 1");
 
     public ArchiveOrigin(ClusterId cluster, SavedFamily saved) {
         this(cluster, saved, List.of());
@@ -42,21 +43,13 @@ public record ArchiveOrigin(
     }
 
     private Bytes print() {
-        String json = LineageFile.print(this);
-        return Bytes.utf8(header(json) + json);
-    }
-
-    private static String header(String json) {
-        return "QUORATE-ORIGIN 1 " + HexFormat.of().toHexDigits(Bytes.utf8(json).crc32c()) + "\n";
+        return HEADER.wrap(LineageFile.print(this));
     }
 
     /** @throws IOException if the bytes are damaged, or of a newer version */
     public static ArchiveOrigin decode(Bytes stored) throws IOException {
         String text = stored.length() <= MAX_BYTES ? stored.utf8() : "";
-        String json = text.substring(text.indexOf('\n') + 1);
-        if (!text.startsWith(header(json))) {
-            throw new IOException("it is damaged, or of a newer version");
-        }
+        String json = HEADER.unwrap(text).orElseThrow(() -> new IOException("it is damaged, or of a newer version"));
         try {
             ArchiveOrigin origin = LineageFile.parse(json, ArchiveOrigin.class);
             origin.families().stream()

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.lineage;
 
+import java.util.Optional;
+import io.quorate.wal.io.ChecksumHeader;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
@@ -10,7 +12,6 @@ import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +23,7 @@ final class LineageFile {
     static final String FILE = "LINEAGE";
 
     private static final Logger log = LoggerFactory.getLogger(LineageFile.class);
+    private static final ChecksumHeader HEADER = new ChecksumHeader("QUORATE-LINEAGE 1");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path file;
@@ -43,20 +45,14 @@ final class LineageFile {
         if (Files.notExists(file)) {
             return;
         }
-        String text = Bytes.wrap(Files.readAllBytes(file)).utf8();
-        String json = text.substring(text.indexOf('\n') + 1);
-        if (text.startsWith(header(json))) {
-            store.add(parse(json, Lineage.class));
+        Optional<String> json = HEADER.unwrap(Bytes.wrap(Files.readAllBytes(file)).utf8());
+        if (json.isPresent()) {
+            store.add(parse(json.get(), Lineage.class));
             storedRevision = store.revision();
         } else {
             log.warn("{} is damaged or of a newer version, and will be learned again from the other nodes", file);
             DurableFiles.move(file, file.resolveSibling(FILE + ".damaged"));
         }
-    }
-
-    private static String header(String json) {
-        return "QUORATE-LINEAGE 1 "
-                + HexFormat.of().toHexDigits(Bytes.utf8(json).crc32c()) + "\n";
     }
 
     /** @throws AdminException {@code INVALID} if the text is no JSON of that type */
@@ -81,9 +77,7 @@ final class LineageFile {
         long next = store.revision();
         try {
             if (next != storedRevision) {
-                String json = print(store.all()) + "\n";
-                DurableFiles.writeAtomically(
-                        file, Bytes.utf8(header(json) + json).buffer());
+                DurableFiles.writeAtomically(file, HEADER.wrap(print(store.all()) + "\n").buffer());
             }
             storedRevision = next;
             failing = false;

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node.watch;
 
+import io.quorate.wal.io.ChecksumHeader;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
@@ -38,8 +39,8 @@ public final class OutboxFile {
     private static final String NAME = "OUTBOX";
     private static final String LOSSES = "LOSSES";
     private static final String VERSION = "1";
-    private static final Pattern LINES =
-            Pattern.compile("QUORATE-OUTBOX ([0-9a-f]{8})\n((\\d+)\n(.*))", Pattern.DOTALL);
+    private static final ChecksumHeader HEADER = new ChecksumHeader("QUORATE-OUTBOX");
+    private static final Pattern LINES = Pattern.compile("(\\d+)\n(.*)", Pattern.DOTALL);
 
     /**
      * @param sinceMillis when this node wrote or first copied the note, by its wall clock
@@ -86,7 +87,7 @@ public final class OutboxFile {
             String rest = VERSION + "\n" + AdminJson.write(new Entries(entries)).toString() + "\n";
             DurableFiles.writeAtomically(
                     directory.resolve(NAME),
-                    Bytes.utf8("QUORATE-OUTBOX " + checksum(Bytes.utf8(rest)) + "\n" + rest)
+                    HEADER.wrap(rest)
                             .buffer());
         }
         if (Files.deleteIfExists(directory.resolve(LOSSES)) || deleted) {
@@ -104,13 +105,13 @@ public final class OutboxFile {
 
     /** Returns nothing if the content is damaged. */
     private Optional<List<Entry>> parse(Bytes content) throws IOException {
-        Matcher lines = LINES.matcher(content.utf8());
-        if (!lines.matches() || !lines.group(1).equals(checksum(Bytes.utf8(lines.group(2))))) {
+        Matcher lines = LINES.matcher(HEADER.unwrap(content.utf8()).orElse(""));
+        if (!lines.matches()) {
             return Optional.empty();
         }
-        requireVersion(NAME, lines.group(3));
+        requireVersion(NAME, lines.group(1));
         try {
-            return Optional.of(bind(lines.group(4), Entries.class).entries());
+            return Optional.of(bind(lines.group(2), Entries.class).entries());
         } catch (JsonProcessingException | AdminException damaged) {
             return Optional.empty();
         }

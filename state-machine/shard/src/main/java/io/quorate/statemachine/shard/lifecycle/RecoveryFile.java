@@ -1,13 +1,12 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.wal.io.ChecksumHeader;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -24,7 +23,7 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class RecoveryFile {
-    private static final String MAGIC = "QUORATE-RECOVERY 1 ";
+    private static final ChecksumHeader HEADER = new ChecksumHeader("QUORATE-RECOVERY 1");
 
     private final Path file;
     private volatile Set<PeerId> lost = Set.of();
@@ -33,21 +32,17 @@ public final class RecoveryFile {
     RecoveryFile(Path file) throws IOException {
         this.file = file;
         if (Files.exists(file)) {
-            String[] lines = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).split("\n", 3);
-            if (lines.length < 3 || !lines[0].equals(header(lines[1] + "\n" + lines[2]))) {
+            String[] lines = HEADER.unwrap(Bytes.wrap(Files.readAllBytes(file)).utf8()).orElse("").split("\n", 2);
+            if (lines.length < 2) {
                 throw new IOException(
                         file + " is damaged, or was written by a newer build; rebuild this node from its peers");
             }
-            lost = Stream.of(lines[1].split(","))
+            lost = Stream.of(lines[0].split(","))
                     .filter(id -> !id.isEmpty())
                     .map(PeerId::parse)
                     .collect(Collectors.toUnmodifiableSet());
-            plan = lines[2];
+            plan = lines[1];
         }
-    }
-
-    private static String header(String body) {
-        return MAGIC + String.format(Locale.ROOT, "%08x", Bytes.utf8(body).crc32c());
     }
 
     public Set<PeerId> lost() {
@@ -65,7 +60,7 @@ public final class RecoveryFile {
         all.addAll(moreLost);
         String body = all.stream().map(PeerId::toString).collect(Collectors.joining(",")) + "\n" + newPlan;
         DurableFiles.writeAtomically(
-                file, Bytes.utf8(header(body) + "\n" + body).buffer());
+                file, HEADER.wrap(body).buffer());
         lost = Set.copyOf(all);
         plan = newPlan;
     }

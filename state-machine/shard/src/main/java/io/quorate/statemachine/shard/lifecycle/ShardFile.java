@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.wal.io.ChecksumHeader;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,17 +15,14 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
-import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.UnsupportedVersionException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -67,8 +65,8 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
         REMOVED
     }
 
-    private static final String MAGIC = "QUORATE-SHARD 1 ";
-    private static final String MAGIC_WITH_ENGINE = "QUORATE-SHARD 2 ";
+    private static final ChecksumHeader HEADER = new ChecksumHeader("QUORATE-SHARD 1");
+    private static final ChecksumHeader HEADER_WITH_ENGINE = new ChecksumHeader("QUORATE-SHARD 2");
     private static final Pattern NEWER = Pattern.compile("QUORATE-SHARD ([3-9]|\\d{2,4}) ");
     static final String SUFFIX = ".shard";
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -92,11 +90,8 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
     }
 
     void write(Path directory) throws IOException {
-        String body = encode();
-        String magic = descriptor.consensus().equals(Consensus.RAFT) ? MAGIC : MAGIC_WITH_ENGINE;
-        String text =
-                magic + String.format(Locale.ROOT, "%08x", Bytes.utf8(body).crc32c()) + "\n" + body;
-        DurableFiles.writeAtomically(path(directory), ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+        ChecksumHeader header = descriptor.consensus().equals(Consensus.RAFT) ? HEADER : HEADER_WITH_ENGINE;
+        DurableFiles.writeAtomically(path(directory), header.wrap(encode()).buffer());
     }
 
     private Path path(Path directory) {
@@ -165,16 +160,12 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
     private static ShardFile read(Path file) throws IOException {
         // what is no UTF-8 fails its checksum below, which names the file
         String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-        int line = text.indexOf('\n');
-        if (!text.startsWith(MAGIC) && !text.startsWith(MAGIC_WITH_ENGINE) || line < 0) {
+        ChecksumHeader header = HEADER_WITH_ENGINE.begins(text) ? HEADER_WITH_ENGINE : HEADER;
+        if (!header.begins(text)) {
             throw new CorruptFormatException(
                     file + " is no shard file of version 1 or 2; is this the data directory of a newer version?");
         }
-        String body = text.substring(line + 1);
-        String crc = String.format(Locale.ROOT, "%08x", Bytes.utf8(body).crc32c());
-        if (!crc.equals(text.substring(MAGIC.length(), line))) {
-            throw new CorruptFormatException(file + " is damaged: its checksum is not that of its content");
-        }
+        String body = header.unwrap(text).orElseThrow(() -> new CorruptFormatException(file + " is damaged: its checksum is not that of its content"));
         try {
             return decode(JSON.readTree(body));
         } catch (JsonProcessingException | IllegalArgumentException e) {

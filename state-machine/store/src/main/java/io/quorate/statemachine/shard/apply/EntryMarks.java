@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.apply;
 
+import io.quorate.wal.io.ChecksumHeader;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -8,12 +9,10 @@ import io.quorate.statemachine.replica.EntryHeldException;
 import io.quorate.statemachine.replica.EntryVerdicts;
 import io.quorate.statemachine.shard.apply.SkipMark.State;
 import io.quorate.wal.io.DurableFiles;
-import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +35,7 @@ import java.util.TreeMap;
  * <p>Thread-safe; asking for an entry takes no lock.
  */
 public final class EntryMarks implements EntryVerdicts {
-    private static final String MAGIC = "QUORATE-MARKS 1 ";
+    private static final ChecksumHeader HEADER = new ChecksumHeader("QUORATE-MARKS 1");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path file;
@@ -137,25 +136,16 @@ public final class EntryMarks implements EntryVerdicts {
                     .put("state", mark.state().name())
                     .put("checksum", String.format(Locale.ROOT, "%08x", mark.checksum()));
         }
-        String body = root + "\n";
-        String text =
-                MAGIC + String.format(Locale.ROOT, "%08x", Bytes.utf8(body).crc32c()) + "\n" + body;
-        DurableFiles.writeAtomically(file, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+        DurableFiles.writeAtomically(file, HEADER.wrap(root + "\n").buffer());
     }
 
     private static Map<Long, SkipMark> read(Path file) throws IOException {
         // what is no UTF-8 fails its checksum below, which names the file
         String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-        int line = text.indexOf('\n');
-        if (!text.startsWith(MAGIC) || line < 0) {
+        if (!HEADER.begins(text)) {
             throw new CorruptFormatException(file + " is no file of marks of version 1; is it of a newer version?");
         }
-        String body = text.substring(line + 1);
-        if (!String.format(Locale.ROOT, "%08x", Bytes.utf8(body).crc32c())
-                .equals(text.substring(MAGIC.length(), line))) {
-            throw new CorruptFormatException(file + " is damaged: its checksum is not that of its content; "
-                    + "rebuild this peer from the others");
-        }
+        String body = HEADER.unwrap(text).orElseThrow(() -> new CorruptFormatException(file + " is damaged: its checksum is not that of its content; rebuild this peer from the others"));
         Map<Long, SkipMark> found = new TreeMap<>();
         try {
             JsonNode list = JSON.readTree(body).path("marks");
