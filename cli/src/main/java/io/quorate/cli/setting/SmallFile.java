@@ -1,18 +1,12 @@
 package io.quorate.cli.setting;
 
-import io.quorate.wal.io.ByteOrderMark;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayInputStream;
+import io.quorate.wal.io.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * Reads a file that a user names and that is held in memory whole: settings, a key or certificates. Reading stops at the limit, so
@@ -47,21 +41,6 @@ public final class SmallFile {
 
     /** Returns the content as text without a byte order mark. It is UTF-8, or UTF-16 if such a mark says so. */
     public static String text(Path file) throws IOException {
-        ByteBuffer content = ByteBuffer.wrap(bytes(file));
-        Optional<CompressedFormat> compressed =
-                CompressedFormat.of(new BufferedInputStream(new ByteArrayInputStream(content.array())));
-        if (compressed.isPresent()) {
-            throw new IOException(compressed.get().objection());
-        }
-        Charset charset = ByteOrderMark.charsetOf(content.array());
-        CharBuffer decoded = CharBuffer.allocate(content.remaining());
-        boolean malformed = charset.newDecoder().decode(content, decoded, true).isError();
-        String text = decoded.flip().toString();
-        int bad = text.indexOf('\0') >= 0 ? text.indexOf('\0') : malformed ? text.length() : -1;
-        if (bad >= 0) {
-            long line = 1 + text.chars().limit(bad).filter(c -> c == '\n').count();
-            throw new IOException("line " + line + " is not UTF-8 text; save the file as UTF-8");
-        }
-        return ByteOrderMark.strip(text);
+        return TextInput.decode(bytes(file));
     }
 }

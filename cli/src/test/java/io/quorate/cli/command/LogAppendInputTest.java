@@ -113,7 +113,7 @@ class LogAppendInputTest {
         byte[] input = "one\r\ngrün\r\nthree\r\n".getBytes(StandardCharsets.ISO_8859_1);
         CommandRun run = append("latin", input);
         assertThat(run.status()).as(run.toString()).isEqualTo(ExitCode.USAGE.status());
-        assertThat(run.err()).contains("line 2: it is not valid UTF-8", "--raw", "resume with --skip 1");
+        assertThat(run.err()).contains("line 2: it is not UTF-8 text", "--raw", "resume with --skip 1");
         assertThat(entries("latin")).containsExactly("one");
 
         assertThat(append("raw", input, "--raw").status()).isZero();

@@ -1,5 +1,6 @@
 package io.quorate.server.api;
 
+import io.quorate.wal.io.TextInput;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
@@ -90,7 +91,7 @@ final class ApiJson {
 
     static <T> T decode(Bytes body, Class<T> type, ObjectMapper mapper) {
         String text = ByteEncoding.strictUtf8(body).orElseThrow(() -> HttpProblem.invalid("the body is not UTF-8"));
-        String json = text.startsWith("\uFEFF") ? text.substring(1) : text;
+        String json = TextInput.withoutMarks(text);
         try (JsonParser parser = mapper.createParser(json)) {
             JsonLimits.check(parser);
             return mapper.readValue(json, type);

@@ -1,11 +1,11 @@
 package io.quorate.cli.command.certs;
 
+import io.quorate.wal.io.TextInput;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
 import io.quorate.statemachine.tls.FileTrustManager;
 import io.quorate.statemachine.tls.TlsFileException;
-import io.quorate.wal.io.ByteOrderMark;
 import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ final class CertsRenewCommand implements Callable<Integer> {
         if (!authority.hasIssued(old)) {
             throw refusal(file, "was not issued by the authority in its directory");
         }
-        if (ByteOrderMark.decode(Files.readAllBytes(file)).split("-----BEGIN ").length > 2) {
+        if (TextInput.decodeLeniently(Files.readAllBytes(file)).split("-----BEGIN ").length > 2) {
             throw refusal(file, "also holds a key or another certificate, which would be lost");
         }
         replace(file, authority.renew(old, certificate.lifetime()));

@@ -1,5 +1,6 @@
 package io.quorate.cli.command.cluster;
 
+import io.quorate.wal.io.TextInput;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.ErrorReport;
 import io.quorate.cli.command.support.ExitCode;
@@ -9,7 +10,6 @@ import io.quorate.cli.logging.LogSetup;
 import io.quorate.topology.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -45,10 +45,9 @@ final class JsonFailure {
         return true;
     }
 
-    /** Dropping the zero bytes makes the ASCII of a UTF-16 file readable. */
     private static String textOf(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            return new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.US_ASCII).replace("\0", "");
+            return TextInput.decodeLeniently(in.readNBytes(MAX_FILE_BYTES));
         } catch (IOException unreadable) {
             return "";
         }

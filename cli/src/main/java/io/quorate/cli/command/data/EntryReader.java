@@ -12,8 +12,7 @@ final class EntryReader implements EntryInput {
     private static final int LENGTH_BYTES = 4;
 
     private final InputStream in;
-    /** The one or two bytes that end a line; none for frames. */
-    private final byte[] lineEnd;
+    private final boolean framed;
     /** Bytes of whole entries that were read. */
     private long offset;
 
@@ -22,16 +21,10 @@ final class EntryReader implements EntryInput {
 
     private int from;
     private int to;
-    private boolean lineEnded;
 
     EntryReader(InputStream in, boolean framed) {
-        this(in, framed ? new byte[0] : new byte[] {'\n'});
-    }
-
-    /** @param lineEnd a line feed in the input's character set; two bytes are found at even offsets only */
-    EntryReader(InputStream in, byte[] lineEnd) {
         this.in = in;
-        this.lineEnd = lineEnd.clone();
+        this.framed = framed;
     }
 
     /** The input is no sequence of entries; says at which byte or line. */
@@ -49,17 +42,12 @@ final class EntryReader implements EntryInput {
 
     @Override
     public Optional<Bytes> next() throws IOException, MalformedInputException {
-        return lineEnd.length == 0 ? frame() : line(true);
+        return framed ? frame() : line(true);
     }
 
     @Override
     public boolean skip() throws IOException, MalformedInputException {
-        return (lineEnd.length == 0 ? frame() : line(false)).isPresent();
-    }
-
-    /** Whether the last line had a line end; only the last of the input may lack one. */
-    boolean lineEnded() {
-        return lineEnded;
+        return (framed ? frame() : line(false)).isPresent();
     }
 
     private Optional<Bytes> frame() throws IOException, MalformedInputException {
@@ -94,7 +82,7 @@ final class EntryReader implements EntryInput {
         }
         long begin = offset;
         ByteArrayOutputStream line = new ByteArrayOutputStream();
-        lineEnded = false;
+        boolean lineEnded = false;
         while (!lineEnded && (from < to || fill())) {
             int end = findLineEnd();
             if (line.size() + end - from > MAX_BYTES) {
@@ -102,7 +90,7 @@ final class EntryReader implements EntryInput {
             }
             line.write(buffer, from, keep ? end - from : 0);
             lineEnded = end < to;
-            int next = lineEnded ? end + lineEnd.length : end;
+            int next = lineEnded ? end + 1 : end;
             offset += next - from;
             from = next;
         }
@@ -111,9 +99,8 @@ final class EntryReader implements EntryInput {
 
     /** Where the next line end begins in the buffer; {@link #to} if it holds none. */
     private int findLineEnd() {
-        int last = lineEnd.length - 1;
-        for (int at = from; at + last < to; at += lineEnd.length) {
-            if (buffer[at] == lineEnd[0] && buffer[at + last] == lineEnd[last]) {
+        for (int at = from; at < to; at++) {
+            if (buffer[at] == '\n') {
                 return at;
             }
         }
@@ -123,7 +110,6 @@ final class EntryReader implements EntryInput {
     private boolean fill() throws IOException {
         from = 0;
         to = Math.max(0, in.read(buffer));
-        to += in.readNBytes(buffer, to, to % lineEnd.length); // Completes a character of two bytes.
         return to > 0;
     }
 }

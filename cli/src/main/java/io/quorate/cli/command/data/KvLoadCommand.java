@@ -69,7 +69,7 @@ final class KvLoadCommand extends OnOneShard implements Callable<Integer> {
         // The input is read twice.
         Path copy = Files.createTempFile("quorate-load", ".export");
         copy.toFile().deleteOnExit();
-        try (InputStream in = DataFiles.openUncompressed(file);
+        try (InputStream in = DataFiles.open(file);
                 OutputStream out = Files.newOutputStream(copy)) {
             in.transferTo(out);
             return load(found, copy);
@@ -111,6 +111,6 @@ final class KvLoadCommand extends OnOneShard implements Callable<Integer> {
 
     private InputStream open(Path export) throws IOException {
         return new BufferedInputStream(
-                CountedStreams.reading(DataFiles.openUncompressed(export), ByteProgress.of(output(), "read")));
+                CountedStreams.reading(DataFiles.open(export), ByteProgress.of(output(), "read")));
     }
 }

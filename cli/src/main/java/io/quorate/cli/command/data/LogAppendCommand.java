@@ -1,5 +1,6 @@
 package io.quorate.cli.command.data;
 
+import java.io.InputStream;
 import io.quorate.cli.command.data.EntryReader.MalformedInputException;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ByteProgress;
@@ -18,7 +19,6 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -94,12 +94,7 @@ final class LogAppendCommand extends OnOneShard implements Callable<Integer> {
         ShardKinds.requireWritable(found, LogApplication.NAME);
         tally = new AppendTally(skip);
         Optional<CommandFailure> unread = Optional.empty();
-        try (BufferedInputStream in = new BufferedInputStream(
-                        DataFiles.isStandard(input)
-                                ? DataFiles.openUncompressed(input)
-                                : CountedStreams.reading(
-                                        DataFiles.openUncompressed(input), ByteProgress.of(output(), "read")),
-                        1 << 16);
+        try (InputStream in = DataFiles.isStandard(input) ? DataFiles.open(input) : CountedStreams.reading(DataFiles.open(input), ByteProgress.of(output(), "read"));
                 QuorateClient client = cluster().client(found)) {
             append(client.orderedWriter(shard()), entries(in));
         } catch (MalformedInputException e) {
@@ -122,7 +117,7 @@ final class LogAppendCommand extends OnOneShard implements Callable<Integer> {
     }
 
     /** The input after what is to be skipped. */
-    private EntryInput entries(BufferedInputStream in) throws IOException, MalformedInputException {
+    private EntryInput entries(InputStream in) throws IOException, MalformedInputException {
         EntryInput entries = framed || raw ? new EntryReader(in, framed) : new TextLines(in, encoding);
         for (long skipped = 0; skipped < skip; skipped++) {
             if (!entries.skip()) {

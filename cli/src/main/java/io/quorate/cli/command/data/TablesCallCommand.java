@@ -113,7 +113,7 @@ final class TablesCallCommand extends TablesCommand.OnService {
 
     private Bytes readInput() {
         DataFiles.checkInput(spec, "--input", input);
-        try (InputStream in = DataFiles.openUncompressed(input)) {
+        try (InputStream in = DataFiles.open(input)) {
             return Bytes.wrap(SmallFile.bytes(in));
         } catch (IOException e) {
             throw new CommandFailure(ExitCode.USAGE, "--input " + input + " cannot be read: " + e.getMessage(), e);

@@ -304,7 +304,7 @@ public final class TablesCommand extends CommandGroup {
 
         @Override
         ExitCode run(Rows rows) throws IOException {
-            try (InputStream in = DataFiles.openUncompressed(file)) {
+            try (InputStream in = DataFiles.open(file)) {
                 Rows.Imported done = rows.importLines(table(), in, progress("imported"));
                 output().print(
                                 done,

@@ -1,6 +1,5 @@
 package io.quorate.cli.command.support;
 
-import io.quorate.cli.setting.CompressedFormat;
 import io.quorate.wal.io.DurableFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -11,7 +10,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -43,23 +41,9 @@ public final class DataFiles {
         }
     }
 
-    /** Opens an input whose bytes are stored as they are. */
     public static BufferedInputStream open(Path file) throws IOException {
         // The stream of Files.newInputStream seeks when it is buffered, which a pipe refuses.
         return new BufferedInputStream(isStandard(file) ? System.in : new FileInputStream(file.toFile()), BUFFER_BYTES);
-    }
-
-    /** Opens the {@code --input} of a command that parses it, and refuses a compressed one. */
-    public static BufferedInputStream openUncompressed(Path file) throws IOException {
-        BufferedInputStream in = open(file);
-        Optional<CompressedFormat> compressed = CompressedFormat.of(in);
-        if (compressed.isPresent()) {
-            in.close();
-            throw new CommandFailure(
-                    ExitCode.USAGE,
-                    "--input " + file + ": " + compressed.get().objection() + " to '--input -'; nothing was changed");
-        }
-        return in;
     }
 
     /** Refuses a {@code --save} that an export would replace, or whose data would be mixed with other output. */

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.HexFormat;
 import io.quorate.cli.command.data.EntryReader.MalformedInputException;
 import io.quorate.wal.log.Bytes;
 import java.io.BufferedInputStream;
@@ -84,15 +85,21 @@ class TextLinesTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
     void wideTextWithoutAMarkIsRefusedAtItsFirstLine(Charset charset) {
-        assertRefused("one\ntwo\n".getBytes(charset), "line 1: it has a NUL character");
-        assertRefused("ключ\nдом\n".getBytes(charset), "line 1: it has a NUL character");
+        assertRefused("one\ntwo\n".getBytes(charset), "line 1: it is not UTF-8 text");
+        assertRefused("ключ\nдом\n".getBytes(charset), "line 1: it is not UTF-8 text");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1f8b0800", "28b52ffd04", "fd377a585a0000", "425a6839314159265359c1c080e2", "504b03040a00"})
+    void compressedInputIsRefusedAtItsFirstLine(String start) {
+        assertRefused(HexFormat.of().parseHex(start), "line 1: it is not UTF-8 text; convert the input to UTF-8, or unpack it");
     }
 
     @Test
     void undecodableBytesAreRefusedByLine() {
-        assertRefused("one\ngrün\n".getBytes(ISO_8859_1), "line 2: it is not valid UTF-8");
+        assertRefused("one\ngrün\n".getBytes(ISO_8859_1), "line 2: it is not UTF-8 text");
         byte[] whole = (BOM + "one\ntwo").getBytes(UTF_16LE);
-        assertRefused(Arrays.copyOf(whole, whole.length - 1), "line 2: it is not valid UTF-16LE");
+        assertRefused(Arrays.copyOf(whole, whole.length - 1), "line 2: it is not UTF-8 text");
     }
 
     @Test

@@ -3,24 +3,17 @@ package io.quorate.cli.command.support;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.io.InputStream;
-import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.TypeConversionException;
 
-/** Pipes, {@code -} and compressed files. */
+/** Pipes and {@code -}. */
 class DataFilesTest {
     @TempDir
     private Path directory;
@@ -39,45 +32,10 @@ class DataFilesTest {
             return 7;
         }));
         new Thread(export).start();
-        try (InputStream in = DataFiles.openUncompressed(pipe)) {
+        try (InputStream in = DataFiles.open(pipe)) {
             assertThat(in.readAllBytes()).isEqualTo(data);
         }
         assertThat(export.get()).isEqualTo(7);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "1f8b0800, gzip",
-        "28b52ffd04, zstd",
-        "fd377a585a0000, xz",
-        "425a6839314159265359, bzip2",
-        "504b030414, zip"
-    })
-    void compressedInputIsRefusedByName(String start, String format) throws IOException {
-        Path file = Files.write(directory.resolve("rows"), HexFormat.of().parseHex(start));
-        assertThatThrownBy(() -> DataFiles.openUncompressed(file))
-                .isInstanceOf(CommandFailure.class)
-                .hasMessageContaining("it is compressed with " + format);
-    }
-
-    @Test
-    void textThatBeginsLikeAnArchiveIsReadWithoutWaitingForMore() throws IOException {
-        InputStream paused = new InputStream() {
-            @Override
-            public int read() {
-                throw new AssertionError("it has waited for the second line");
-            }
-        };
-        InputStream before = System.in;
-        System.setIn(
-                new SequenceInputStream(new ByteArrayInputStream("BZh9\n".getBytes(StandardCharsets.UTF_8)), paused));
-        try {
-            assertThat(DataFiles.openUncompressed(Path.of("-")).readNBytes(5))
-                    .asString()
-                    .isEqualTo("BZh9\n");
-        } finally {
-            System.setIn(before);
-        }
     }
 
     @Test

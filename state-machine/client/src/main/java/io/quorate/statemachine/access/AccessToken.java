@@ -1,7 +1,7 @@
 package io.quorate.statemachine.access;
 
 import io.quorate.topology.api.Stable;
-import io.quorate.wal.io.ByteOrderMark;
+import io.quorate.wal.io.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +44,7 @@ public final class AccessToken {
      * @throws IllegalArgumentException if it is too short to be safe, or does not fit in an HTTP header
      */
     public static AccessToken of(String secret) {
-        String stripped = ByteOrderMark.strip(secret).strip();
+        String stripped = TextInput.withoutMarks(secret).strip();
         if (!FORM.matcher(stripped).matches()) {
             throw new IllegalArgumentException(
                     "a token is one line of 32 to 512 letters, digits and characters of ._~+/=-, but "
@@ -75,7 +75,7 @@ public final class AccessToken {
      */
     public static AccessToken read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return of(ByteOrderMark.decode(in.readNBytes(MAX_FILE_BYTES)));
+            return of(TextInput.decodeLeniently(in.readNBytes(MAX_FILE_BYTES)));
         }
     }
 

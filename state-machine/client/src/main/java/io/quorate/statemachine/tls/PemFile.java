@@ -1,6 +1,6 @@
 package io.quorate.statemachine.tls;
 
-import io.quorate.wal.io.ByteOrderMark;
+import io.quorate.wal.io.TextInput;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,7 +54,7 @@ record PemFile(Path path, String text) {
             if (bytes.length > MOST_BYTES) {
                 throw new IOException("it is larger than " + MOST_BYTES + " bytes");
             }
-            return new PemFile(path, ByteOrderMark.decode(bytes));
+            return new PemFile(path, TextInput.decodeLeniently(bytes));
         }
     }
 

@@ -1,23 +1,18 @@
 package io.quorate.tables.rows;
 
+import java.io.IOException;
+import io.quorate.wal.io.TextInput;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 
 /**
  * Converts requests and results. Their JSON is that of rows, except that a {@code long} is written as a string, which JavaScript cannot round.
  * Each method throws {@link CodecException} if its input does not have the shape.
  */
 public final class CallJson {
-    private static final char BYTE_ORDER_MARK = 0xfeff;
-    private static final String NOT_TEXT = "the JSON is neither UTF-8, nor UTF-16 with a byte order mark";
-
     private CallJson() {}
 
     /** Returns the tuple of a request's fields. The JSON may have several lines, and no text stands for an empty object. */
@@ -54,18 +49,11 @@ public final class CallJson {
     }
 
     private static String text(Bytes json) {
-        int mark = json.length() < 2 ? 0 : (json.at(0) & 0xff) << 8 | json.at(1) & 0xff;
-        Charset charset = mark == 0xfeff || mark == 0xfffe ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-        String text;
         try {
-            text = charset.newDecoder().decode(ByteBuffer.wrap(json.toArray())).toString();
-        } catch (CharacterCodingException e) {
-            throw new CodecException(NOT_TEXT);
+            String text = TextInput.decode(json.toArray());
+            return text.isBlank() ? "{}" : text;
+        } catch (IOException e) {
+            throw new CodecException("the JSON's " + e.getMessage());
         }
-        if (text.indexOf(0) >= 0) {
-            throw new CodecException(NOT_TEXT);
-        }
-        text = text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
-        return text.isBlank() ? "{}" : text;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.tables.rows;
 
+import io.quorate.wal.io.TextInput;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -28,7 +29,7 @@ final class JsonToTuple {
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
             // An export writes the keys of a map as names, however long they are.
             .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNameLength(JsonLines.MAX_LINE_CHARS)
+                    .maxNameLength(TextInput.MAX_LINE_CHARS)
                     .build())
             .build();
 

@@ -1,5 +1,6 @@
 package io.quorate.tables.rows;
 
+import io.quorate.wal.io.TextInput;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleWriter;
@@ -66,7 +67,7 @@ final class RowImport {
         this.progress = progress;
     }
 
-    Rows.Imported run(JsonLines input) throws IOException {
+    Rows.Imported run(TextInput input) throws IOException {
         List<Line> window = new ArrayList<>();
         long windowBytes = 0;
         Optional<Stop> unreadable = Optional.empty();
@@ -76,9 +77,11 @@ final class RowImport {
                 Optional<String> text = input.next();
                 if (text.isEmpty()) {
                     break;
+                } else if (text.get().isBlank()) {
+                    continue;
                 }
                 line = parse(input.number(), text.get());
-            } catch (CodecException e) {
+            } catch (CodecException | TextInput.BadLineException e) {
                 unreadable = Optional.of(new Stop(input.number(), Reason.BAD_INPUT, e.getMessage()));
                 break;
             }

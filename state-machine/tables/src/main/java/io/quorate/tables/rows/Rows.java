@@ -1,5 +1,6 @@
 package io.quorate.tables.rows;
 
+import io.quorate.wal.io.TextInput;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleWriter;
@@ -186,7 +187,7 @@ public final class Rows {
                                 + catalog.version() + "; run 'quorate shards upgrade " + shard + "' first");
             }
         });
-        return new RowImport(shards, info, descriptions.size() > 1, progress).run(new JsonLines(in));
+        return new RowImport(shards, info, descriptions.size() > 1, progress).run(new TextInput(in, true));
     }
 
     static List<Shape.Field> keyFields(TableInfo table) {

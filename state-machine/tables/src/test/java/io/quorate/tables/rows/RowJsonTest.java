@@ -11,19 +11,11 @@ import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rows as JSON, and the lines of a file. */
 class RowJsonTest {
@@ -129,46 +121,5 @@ class RowJsonTest {
             }
         }
         assertThat(refused).isBetween(4000, 4990);
-    }
-
-    private static List<String> lines(byte[] file) throws IOException {
-        JsonLines lines = new JsonLines(new ByteArrayInputStream(file));
-        List<String> all = new ArrayList<>();
-        try {
-            for (Optional<String> line = lines.next(); line.isPresent(); line = lines.next()) {
-                all.add(lines.number() + " " + line.get());
-            }
-        } catch (CodecException e) {
-            all.add(lines.number() + " " + e.getMessage());
-        }
-        return all;
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void lineEndsByteOrderMarksAndBlankLinesChangeNeitherRowsNorTheirNumbers(String charset) throws IOException {
-        String mark = Character.toString(0xfeff);
-        for (String end : List.of("\n", "\r\n", "\r")) {
-            assertThat(lines((mark + String.join(end, "é", "", " \t", mark + "b", "c")).getBytes(charset)))
-                    .containsExactly("1 é", "4 b", "5 c");
-        }
-        assertThat(lines(new byte[0])).isEmpty();
-    }
-
-    @Test
-    void anotherEncodingIsRefusedAtItsLine() throws IOException {
-        assertThat(lines("a\né\n".getBytes(StandardCharsets.ISO_8859_1)))
-                .containsExactly("1 a", "2 it is not UTF-8 text; convert the file to UTF-8");
-    }
-
-    @Test
-    void anEndlessLineIsRefused() {
-        InputStream endless = new InputStream() {
-            @Override
-            public int read() {
-                return 'x';
-            }
-        };
-        assertThatThrownBy(() -> new JsonLines(endless).next()).hasMessageStartingWith("it is longer than 67108864");
     }
 }
