@@ -1,9 +1,8 @@
 package io.quorate.server.api;
 
-import static io.quorate.tables.calls.JsonSchemas.object;
+import static io.quorate.server.api.JsonSchemas.object;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import io.quorate.tables.calls.JsonSchemas;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.wire.CallQuery;
 import io.quorate.topology.ShardId;

@@ -1,4 +1,4 @@
-package io.quorate.tables.calls;
+package io.quorate.server.api;
 
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.wire.Catalog;
