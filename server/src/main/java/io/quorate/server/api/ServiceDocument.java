@@ -1,7 +1,27 @@
 package io.quorate.server.api;
 
-import static io.quorate.server.api.JsonSchemas.object;
-
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import io.swagger.v3.oas.models.servers.Server;
+import io.swagger.v3.oas.models.responses.ApiResponses;
+import io.swagger.v3.oas.models.responses.ApiResponse;
+import io.swagger.v3.oas.models.parameters.RequestBody;
+import io.swagger.v3.oas.models.media.Schema;
+import io.swagger.v3.oas.models.media.MediaType;
+import io.swagger.v3.oas.models.media.Content;
+import io.swagger.v3.oas.models.info.Info;
+import io.swagger.v3.oas.models.Paths;
+import io.swagger.v3.oas.models.PathItem;
+import io.swagger.v3.oas.models.Operation;
+import io.swagger.v3.oas.models.OpenAPI;
+import io.swagger.v3.oas.models.Components;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.wire.CallQuery;
@@ -17,6 +37,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** The OpenAPI document of a table application. It takes its parameters, errors and security from the API's own document. */
+@SuppressWarnings({"rawtypes", "unchecked"}) // The methods of swagger-models take and return a raw Schema.
 final class ServiceDocument {
     private static final String PROBLEM = "Problem";
 
@@ -24,100 +45,99 @@ final class ServiceDocument {
     private static final List<String> OF_COMMANDS = List.of("concern", "idempotencyKey");
     private static final List<String> OF_QUERIES = List.of("consistency", "maxStalenessMillis", "after");
 
-    private static final Api API = read();
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .defaultPropertyInclusion(JsonInclude.Value.construct(Include.NON_NULL, Include.NON_NULL))
+            .enable(SerializationFeature.WRITE_ENUMS_USING_TO_STRING)
+            .enable(DeserializationFeature.READ_ENUMS_USING_TO_STRING)
+            .addMixIn(Operation.class, Model.class)
+            .addMixIn(MediaType.class, Model.class)
+            .build();
 
-    record Api(String openapi, List<Object> security, Components components) {}
+    private static final OpenAPI API = read();
 
-    record Components(
-            Map<String, Object> securitySchemes,
-            Map<String, Object> parameters,
-            Map<String, Object> responses,
-            Map<String, Object> schemas) {}
+    /** Tells Jackson how to write the models, as swagger-core would with many more dependencies. */
+    @JsonIgnoreProperties("exampleSetFlag")
+    private interface Model {
+        @JsonAnyGetter
+        Map<String, Object> getExtensions();
+    }
 
     private ServiceDocument() {}
 
     /** @param name of the shard or the route */
-    static Map<String, Object> of(ShardId name, CallQuery.Service service) {
+    static JsonNode of(ShardId name, CallQuery.Service service) {
         JsonSchemas schemas = new JsonSchemas(service.tables(), Set.of(PROBLEM));
-        Map<String, Object> paths = new LinkedHashMap<>();
+        Paths paths = new Paths();
         for (CallQuery.Operation request : service.operations()) {
-            paths.put(
+            paths.addPathItem(
                     "/api/v1/shards/" + name + (isCommand(request) ? "/commands/" : "/queries/")
                             + URLEncoder.encode(request.name(), StandardCharsets.UTF_8),
-                    object("post", operation(request, schemas)));
+                    new PathItem().post(operation(request, schemas)));
         }
-        Components shared = API.components();
-        Map<String, Object> named = new LinkedHashMap<>(schemas.components());
-        named.put(PROBLEM, shared.schemas().get(PROBLEM));
-        Map<String, Object> document = object("openapi", API.openapi());
-        document.put("info", object("title", service.name(), "version", Integer.toString(service.version())));
-        document.put("servers", List.of(object("url", "/")));
-        document.put("security", API.security());
-        document.put("paths", paths);
-        document.put("components", new Components(shared.securitySchemes(), null, shared.responses(), named));
-        return document;
+        Components shared = API.getComponents();
+        Components components = new Components()
+                .securitySchemes(shared.getSecuritySchemes())
+                .responses(shared.getResponses())
+                .schemas(new LinkedHashMap<>(schemas.components()))
+                .addSchemas(PROBLEM, shared.getSchemas().get(PROBLEM));
+        return JSON.valueToTree(new OpenAPI()
+                .openapi(API.getOpenapi())
+                .info(new Info().title(service.name()).version(Integer.toString(service.version())))
+                .addServersItem(new Server().url("/"))
+                .security(API.getSecurity())
+                .paths(paths)
+                .components(components));
     }
 
     private static boolean isCommand(CallQuery.Operation request) {
         return request.kind() == CallQuery.Kind.COMMAND;
     }
 
-    private static Map<String, Object> operation(CallQuery.Operation request, JsonSchemas schemas) {
+    private static Operation operation(CallQuery.Operation request, JsonSchemas schemas) {
         String name = request.name();
-        Map<String, Object> operation = object("operationId", name, "summary", name);
-        operation.put("x-role", isCommand(request) ? "writer" : "reader");
-        operation.put(
-                "parameters",
-                (isCommand(request) ? OF_COMMANDS : OF_QUERIES)
-                        .stream().map(API.components().parameters()::get).toList());
+        Operation operation = new Operation().operationId(name).summary(name);
+        operation.addExtension("x-role", isCommand(request) ? "writer" : "reader");
+        for (String parameter : isCommand(request) ? OF_COMMANDS : OF_QUERIES) {
+            operation.addParametersItem(API.getComponents().getParameters().get(parameter));
+        }
         if (!((Shape.RecordOf) request.request()).fields().isEmpty()) {
-            operation.put(
-                    "requestBody", object("required", true, "content", json(schemas.request(name, request.request()))));
+            operation.requestBody(new RequestBody().required(true).content(json(schemas.request(name, request.request()))));
         }
-        Map<String, Object> answer = schemas.component(name + "Response", answer(request, schemas));
-        Map<String, Object> responses = object("200", object("description", "OK", "content", json(answer)));
+        Schema answer = schemas.component(name + "Response", answer(request, schemas));
+        ApiResponses responses = new ApiResponses();
+        responses.put("200", new ApiResponse().description("OK").content(json(answer)));
         if (isCommand(request)) {
-            responses.put(
-                    "202",
-                    object(
-                            "description",
-                            "With concern one: there is no result yet, and the command may still be lost."));
+            String pending = "With concern one: there is no result yet, and the command may still be lost.";
+            responses.put("202", new ApiResponse().description(pending));
         }
-        responses.put("default", object("$ref", "#/components/responses/" + PROBLEM));
-        operation.put("responses", responses);
-        return operation;
+        return operation.responses(responses.addApiResponse("default", new ApiResponse().$ref(PROBLEM)));
     }
 
     /** Describes {@link CallApi.Answer}. */
-    private static Map<String, Object> answer(CallQuery.Operation request, JsonSchemas schemas) {
-        Map<String, Object> properties = new LinkedHashMap<>();
+    private static Schema answer(CallQuery.Operation request, JsonSchemas schemas) {
+        Map<String, Schema> properties = new LinkedHashMap<>();
         if (request.result() != Shape.Scalar.VOID) {
             properties.put("result", schemas.result(request.name(), request.result()));
         }
         if (isCommand(request)) {
-            properties.put(
-                    "token",
-                    object("type", "string", "description", "Pass it as 'after' to read at least this state."));
-            properties.put(
-                    "missing",
-                    object(
-                            "type", "array",
-                            "items", object("type", "string"),
-                            "description", "Replicas and synchronous standbys that were waited for in vain."));
+            Schema token = JsonSchemas.type("string");
+            properties.put("token", token.description("Pass it as 'after' to read at least this state."));
+            Schema missing = JsonSchemas.array(JsonSchemas.type("string"));
+            properties.put("missing", missing.description("Replicas and synchronous standbys that were waited for in vain."));
         }
-        return object("type", "object", "required", List.copyOf(properties.keySet()), "properties", properties);
+        return JsonSchemas.type("object").properties(properties).required(List.copyOf(properties.keySet()));
     }
 
-    private static Map<String, Object> json(Map<String, Object> schema) {
-        return object("application/json", object("schema", schema));
+    private static Content json(Schema schema) {
+        return new Content().addMediaType("application/json", new MediaType().schema(schema));
     }
 
-    private static Api read() {
+    /** Reads the parts that the documents share. */
+    private static OpenAPI read() {
         try (InputStream in = ServiceDocument.class.getResourceAsStream("openapi.json")) {
-            return ApiJson.DATA_MAPPER
-                    .readerFor(Api.class)
-                    .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .readValue(in);
+            ObjectNode api = JSON.readValue(in, ObjectNode.class).retain("openapi", "security", "components");
+            api.withObject("/components/schemas").retain(PROBLEM);
+            return JSON.treeToValue(api, OpenAPI.class);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,5 +1,9 @@
 package io.quorate.tables.calls;
 
+import com.fasterxml.jackson.databind.util.RawValue;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
@@ -15,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Writes the commands in a shard's log as JSON, as in {@code {"Release":{"lock":"printer","token":"3"}}}. It blocks, and is not thread-safe.
@@ -24,6 +27,7 @@ public final class LoggedCommands {
     /** Begins the names of the library's commands. No record's name has a dot. */
     private static final String LIBRARY = "quorate.";
 
+    private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final Shape RESERVED = Codecs.NEWEST.of(Reserved.class).shape();
     private static final Shape MESSAGES =
             Codecs.NEWEST.of(Messages.Request.class).shape();
@@ -85,20 +89,24 @@ public final class LoggedCommands {
         TupleReader in = new TupleReader(command);
         String name = in.string();
         Shape shape = find(catalog.commands(), Catalog.CommandInfo::name, name).request();
-        return named(name, CallJson.exactly(shape, in.rest()));
+        return named(name, shape, in.rest());
     }
 
     private static String reserved(Catalog catalog, Bytes entry) {
         Optional<Messages.Request> ofMessages = Messages.decode(entry);
         if (ofMessages.orElse(null) instanceof Messages.Deliver batch) {
-            String messages = array(batch.messages(), message -> command(catalog, message.request()));
-            return named(LIBRARY + "Deliver", named("messages", messages));
+            ObjectNode json = JSON.objectNode();
+            ArrayNode messages = json.putObject(LIBRARY + "Deliver").putArray("messages");
+            batch.messages().forEach(message -> messages.addRawValue(new RawValue(command(catalog, message.request()))));
+            return json.toString();
         } else if (ofMessages.isPresent()) {
             return generic(MESSAGES, Messages.START, entry);
         } else if (Reserved.decode(entry) instanceof Reserved.Insert insert) {
             Catalog.TableInfo table = find(catalog.tables(), Catalog.TableInfo::name, insert.table());
-            String rows = array(insert.rows(), row -> CallJson.exactly(table.row(), row));
-            return named(LIBRARY + "Insert", "{\"table\":\"" + table.name() + "\",\"rows\":" + rows + "}");
+            ObjectNode json = JSON.objectNode();
+            ArrayNode rows = json.putObject(LIBRARY + "Insert").put("table", table.name()).putArray("rows");
+            insert.rows().forEach(row -> rows.addRawValue(new RawValue(CallJson.exactly(table.row(), row))));
+            return json.toString();
         }
         return generic(RESERVED, Reserved.MARK, entry);
     }
@@ -108,7 +116,7 @@ public final class LoggedCommands {
         String name = in.string();
         Shape shape =
                 find(((Shape.OneOf) commands).cases(), Shape.Field::name, name).shape();
-        return named(LIBRARY + name, CallJson.exactly(shape, in.rest()));
+        return named(LIBRARY + name, shape, in.rest());
     }
 
     private static <T> T find(List<T> parts, Function<T, String> nameOf, String name) {
@@ -118,12 +126,7 @@ public final class LoggedCommands {
                 .orElseThrow(() -> new CodecException("there is no " + CodecException.quote(name)));
     }
 
-    private static <T> String array(List<T> items, Function<T, String> json) {
-        return items.stream().map(json).collect(Collectors.joining(",", "[", "]"));
-    }
-
-    /** No name of a request or a table needs escapes. */
-    private static String named(String name, String json) {
-        return "{\"" + name + "\":" + json + "}";
+    private static String named(String name, Shape shape, Bytes tuple) {
+        return JSON.objectNode().putRawValue(name, new RawValue(CallJson.exactly(shape, tuple))).toString();
     }
 }
