@@ -1,6 +1,5 @@
 package io.quorate.failover.backup;
 
-import io.quorate.wal.io.ChecksumHeader;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.failover.calls.StoredPolicy;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
@@ -11,6 +10,7 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
+import io.quorate.wal.io.ChecksumHeader;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.TierPolicy;
@@ -219,7 +219,8 @@ record BackupManifest(
                             ? "it is encrypted; pass --key"
                             : "its manifest is not of version 1 or 2, so it is damaged or a newer build wrote it");
         }
-        String json = header.unwrap(text).orElseThrow(() -> new IOException("its manifest is damaged: the checksum does not match"));
+        String json = header.unwrap(text)
+                .orElseThrow(() -> new IOException("its manifest is damaged: the checksum does not match"));
         return AdminJson.read(new ObjectMapper().readTree(json), BackupManifest.class);
     }
 }

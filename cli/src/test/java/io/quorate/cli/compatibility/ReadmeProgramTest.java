@@ -48,7 +48,8 @@ class ReadmeProgramTest {
         }
         addJar("state-machine/node", "state-machine", "");
         for (String entry : Build.current().classPath().split(File.pathSeparator)) {
-            if (entry.matches(".*/(ratis-|rocksdbjni|slf4j-api|metrics-core|jackson-|zstd-|lz4-|commons-io-)[^/]*\\.jar")) {
+            if (entry.matches(
+                    ".*/(ratis-|rocksdbjni|slf4j-api|metrics-core|jackson-|zstd-|lz4-|commons-io-)[^/]*\\.jar")) {
                 link(Path.of(entry));
             }
         }

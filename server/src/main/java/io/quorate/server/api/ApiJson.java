@@ -1,6 +1,5 @@
 package io.quorate.server.api;
 
-import io.quorate.wal.io.TextInput;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
@@ -22,6 +21,7 @@ import com.fasterxml.jackson.databind.type.LogicalType;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
+import io.quorate.wal.io.TextInput;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;

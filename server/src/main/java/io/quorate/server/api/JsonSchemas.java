@@ -1,9 +1,9 @@
 package io.quorate.server.api;
 
-import java.math.BigDecimal;
-import io.swagger.v3.oas.models.media.Schema;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.wire.Catalog;
+import io.swagger.v3.oas.models.media.Schema;
+import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,7 +84,8 @@ final class JsonSchemas {
             return tables.containsKey(record) ? row(record) : component(name, record(name, record, input));
         } else if (shape instanceof Shape.OneOf oneOf) {
             // Generators make better classes of this than of oneOf.
-            return component(name, object(name, oneOf.cases(), input).minProperties(1).maxProperties(1));
+            return component(
+                    name, object(name, oneOf.cases(), input).minProperties(1).maxProperties(1));
         }
         throw new AssertionError("unhandled: " + shape);
     }
@@ -120,7 +121,8 @@ final class JsonSchemas {
             return type("object").additionalProperties(value);
         }
         Schema key = of(name + "Key", map.key(), input);
-        return array(array(new Schema()).prefixItems(List.of(key, value)).minItems(2).maxItems(2));
+        return array(
+                array(new Schema()).prefixItems(List.of(key, value)).minItems(2).maxItems(2));
     }
 
     private static Schema scalar(Shape.Scalar scalar) {

@@ -1,31 +1,31 @@
 package io.quorate.server.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.annotation.JsonInclude.Include;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
-import io.swagger.v3.oas.models.servers.Server;
-import io.swagger.v3.oas.models.responses.ApiResponses;
-import io.swagger.v3.oas.models.responses.ApiResponse;
-import io.swagger.v3.oas.models.parameters.RequestBody;
-import io.swagger.v3.oas.models.media.Schema;
-import io.swagger.v3.oas.models.media.MediaType;
-import io.swagger.v3.oas.models.media.Content;
-import io.swagger.v3.oas.models.info.Info;
-import io.swagger.v3.oas.models.Paths;
-import io.swagger.v3.oas.models.PathItem;
-import io.swagger.v3.oas.models.Operation;
-import io.swagger.v3.oas.models.OpenAPI;
-import io.swagger.v3.oas.models.Components;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.wire.CallQuery;
 import io.quorate.topology.ShardId;
+import io.swagger.v3.oas.models.Components;
+import io.swagger.v3.oas.models.OpenAPI;
+import io.swagger.v3.oas.models.Operation;
+import io.swagger.v3.oas.models.PathItem;
+import io.swagger.v3.oas.models.Paths;
+import io.swagger.v3.oas.models.info.Info;
+import io.swagger.v3.oas.models.media.Content;
+import io.swagger.v3.oas.models.media.MediaType;
+import io.swagger.v3.oas.models.media.Schema;
+import io.swagger.v3.oas.models.parameters.RequestBody;
+import io.swagger.v3.oas.models.responses.ApiResponse;
+import io.swagger.v3.oas.models.responses.ApiResponses;
+import io.swagger.v3.oas.models.servers.Server;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -101,7 +101,8 @@ final class ServiceDocument {
             operation.addParametersItem(API.getComponents().getParameters().get(parameter));
         }
         if (!((Shape.RecordOf) request.request()).fields().isEmpty()) {
-            operation.requestBody(new RequestBody().required(true).content(json(schemas.request(name, request.request()))));
+            operation.requestBody(
+                    new RequestBody().required(true).content(json(schemas.request(name, request.request()))));
         }
         Schema answer = schemas.component(name + "Response", answer(request, schemas));
         ApiResponses responses = new ApiResponses();
@@ -123,7 +124,8 @@ final class ServiceDocument {
             Schema token = JsonSchemas.type("string");
             properties.put("token", token.description("Pass it as 'after' to read at least this state."));
             Schema missing = JsonSchemas.array(JsonSchemas.type("string"));
-            properties.put("missing", missing.description("Replicas and synchronous standbys that were waited for in vain."));
+            properties.put(
+                    "missing", missing.description("Replicas and synchronous standbys that were waited for in vain."));
         }
         return JsonSchemas.type("object").properties(properties).required(List.copyOf(properties.keySet()));
     }

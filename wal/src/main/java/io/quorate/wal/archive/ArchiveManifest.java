@@ -1,8 +1,8 @@
 package io.quorate.wal.archive;
 
-import io.quorate.wal.io.ChecksumHeader;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.ArchivePiece.Kind;
+import io.quorate.wal.io.ChecksumHeader;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
@@ -325,7 +325,8 @@ public record ArchiveManifest(
             throw new CorruptFormatException(
                     "it is no manifest of version 1 or 2; is it of a newer build, or encrypted?");
         }
-        String body = header.unwrap(text).orElseThrow(() -> new CorruptFormatException("its checksum is not that of its content"));
+        String body = header.unwrap(text)
+                .orElseThrow(() -> new CorruptFormatException("its checksum is not that of its content"));
         try {
             List<String> lines = body.lines().toList();
             String[] shard = lines.get(0).split(" ");

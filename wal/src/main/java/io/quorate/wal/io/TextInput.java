@@ -45,11 +45,9 @@ public final class TextInput {
         this.splitsAtCarriageReturn = splitsAtCarriageReturn;
     }
 
+    @SuppressWarnings("deprecation") // An application may impose a Commons IO before 2.12, which has no builder.
     private static Reader reader(InputStream bytes) throws IOException {
-        BOMInputStream in = BOMInputStream.builder()
-                .setInputStream(bytes)
-                .setByteOrderMarks(ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
-                .get();
+        BOMInputStream in = new BOMInputStream(bytes, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE);
         Charset charset = in.hasBOM() ? Charset.forName(in.getBOMCharsetName()) : StandardCharsets.UTF_8;
         return new InputStreamReader(
                 in,
@@ -67,7 +65,8 @@ public final class TextInput {
     public static String decode(byte[] content) throws IOException {
         String text = decodeLeniently(content);
         if (!isText(text)) {
-            throw notText("line " + (1 + text.lines().takeWhile(TextInput::isText).count()));
+            throw notText(
+                    "line " + (1 + text.lines().takeWhile(TextInput::isText).count()));
         }
         return text;
     }
@@ -130,7 +129,8 @@ public final class TextInput {
             }
             line.append(buffer, start, keep ? position - start : 0);
             if (line.length() > MAX_LINE_CHARS) {
-                throw new BadLineException("it is longer than " + MAX_LINE_CHARS + " characters; put each item on a line of its own");
+                throw new BadLineException(
+                        "it is longer than " + MAX_LINE_CHARS + " characters; put each item on a line of its own");
             }
             lineEnd = position < limit ? buffer[position++] : 0;
         }
@@ -146,10 +146,12 @@ public final class TextInput {
     }
 
     private static boolean isText(String text) {
-        return text.indexOf(0) < 0 && (text.indexOf(MALFORMED) < 0 || text.codePoints().noneMatch(c -> c == MALFORMED));
+        return text.indexOf(0) < 0
+                && (text.indexOf(MALFORMED) < 0 || text.codePoints().noneMatch(c -> c == MALFORMED));
     }
 
     private static BadLineException notText(String subject) {
-        return new BadLineException(subject + " is not UTF-8 text; convert the input to UTF-8, or unpack it if it is compressed");
+        return new BadLineException(
+                subject + " is not UTF-8 text; convert the input to UTF-8, or unpack it if it is compressed");
     }
 }

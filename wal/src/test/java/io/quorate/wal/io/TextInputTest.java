@@ -42,7 +42,8 @@ class TextInputTest {
     @Test
     void anotherEncodingIsRefusedAtItsLine() throws IOException {
         assertThat(lines("a\né\n".getBytes(StandardCharsets.ISO_8859_1)))
-                .containsExactly("1 a", "2 it is not UTF-8 text; convert the input to UTF-8, or unpack it if it is compressed");
+                .containsExactly(
+                        "1 a", "2 it is not UTF-8 text; convert the input to UTF-8, or unpack it if it is compressed");
     }
 
     @Test
@@ -59,6 +60,7 @@ class TextInputTest {
                 return 'x';
             }
         };
-        assertThatThrownBy(() -> new TextInput(endless, true).next()).hasMessageStartingWith("it is longer than 67108864");
+        assertThatThrownBy(() -> new TextInput(endless, true).next())
+                .hasMessageStartingWith("it is longer than 67108864");
     }
 }

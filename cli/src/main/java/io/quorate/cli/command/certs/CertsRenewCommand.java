@@ -1,12 +1,12 @@
 package io.quorate.cli.command.certs;
 
-import io.quorate.wal.io.TextInput;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
 import io.quorate.statemachine.tls.FileTrustManager;
 import io.quorate.statemachine.tls.TlsFileException;
 import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.io.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

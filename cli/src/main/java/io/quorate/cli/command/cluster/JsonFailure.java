@@ -1,6 +1,5 @@
 package io.quorate.cli.command.cluster;
 
-import io.quorate.wal.io.TextInput;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.ErrorReport;
 import io.quorate.cli.command.support.ExitCode;
@@ -8,6 +7,7 @@ import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.logging.LogSettings;
 import io.quorate.cli.logging.LogSetup;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.io.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.quorate.cli.command.data;
 
-import java.io.InputStream;
 import io.quorate.cli.command.data.EntryReader.MalformedInputException;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ByteProgress;
@@ -20,6 +19,7 @@ import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -94,7 +94,9 @@ final class LogAppendCommand extends OnOneShard implements Callable<Integer> {
         ShardKinds.requireWritable(found, LogApplication.NAME);
         tally = new AppendTally(skip);
         Optional<CommandFailure> unread = Optional.empty();
-        try (InputStream in = DataFiles.isStandard(input) ? DataFiles.open(input) : CountedStreams.reading(DataFiles.open(input), ByteProgress.of(output(), "read"));
+        try (InputStream in = DataFiles.isStandard(input)
+                        ? DataFiles.open(input)
+                        : CountedStreams.reading(DataFiles.open(input), ByteProgress.of(output(), "read"));
                 QuorateClient client = cluster().client(found)) {
             append(client.orderedWriter(shard()), entries(in));
         } catch (MalformedInputException e) {

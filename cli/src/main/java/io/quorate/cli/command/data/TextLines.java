@@ -32,8 +32,9 @@ final class TextLines implements EntryInput {
         try {
             Optional<String> line = lines.next();
             if (lines.number() == 1 && !lines.lineEnded() && line.orElse("").contains("\r")) {
-                throw malformed("the input has carriage returns and no line feed; end its lines with LF or CRLF, or keep"
-                        + " its bytes with --raw");
+                throw malformed(
+                        "the input has carriage returns and no line feed; end its lines with LF or CRLF, or keep"
+                                + " its bytes with --raw");
             }
             return line.map(encoding::decode);
         } catch (TextInput.BadLineException e) {

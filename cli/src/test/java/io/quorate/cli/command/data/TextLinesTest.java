@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.HexFormat;
 import io.quorate.cli.command.data.EntryReader.MalformedInputException;
 import io.quorate.wal.log.Bytes;
 import java.io.BufferedInputStream;
@@ -16,6 +15,7 @@ import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -92,7 +92,9 @@ class TextLinesTest {
     @ParameterizedTest
     @ValueSource(strings = {"1f8b0800", "28b52ffd04", "fd377a585a0000", "425a6839314159265359c1c080e2", "504b03040a00"})
     void compressedInputIsRefusedAtItsFirstLine(String start) {
-        assertRefused(HexFormat.of().parseHex(start), "line 1: it is not UTF-8 text; convert the input to UTF-8, or unpack it");
+        assertRefused(
+                HexFormat.of().parseHex(start),
+                "line 1: it is not UTF-8 text; convert the input to UTF-8, or unpack it");
     }
 
     @Test

@@ -1,11 +1,11 @@
 package io.quorate.statemachine.lineage;
 
-import io.quorate.wal.io.ChecksumHeader;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.lineage.core.Family;
 import io.quorate.statemachine.lineage.core.Side;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
+import io.quorate.wal.io.ChecksumHeader;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.util.List;

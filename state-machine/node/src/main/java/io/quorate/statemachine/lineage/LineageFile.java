@@ -1,17 +1,17 @@
 package io.quorate.statemachine.lineage;
 
-import java.util.Optional;
-import io.quorate.wal.io.ChecksumHeader;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.io.ChecksumHeader;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +45,8 @@ final class LineageFile {
         if (Files.notExists(file)) {
             return;
         }
-        Optional<String> json = HEADER.unwrap(Bytes.wrap(Files.readAllBytes(file)).utf8());
+        Optional<String> json =
+                HEADER.unwrap(Bytes.wrap(Files.readAllBytes(file)).utf8());
         if (json.isPresent()) {
             store.add(parse(json.get(), Lineage.class));
             storedRevision = store.revision();
@@ -77,7 +78,8 @@ final class LineageFile {
         long next = store.revision();
         try {
             if (next != storedRevision) {
-                DurableFiles.writeAtomically(file, HEADER.wrap(print(store.all()) + "\n").buffer());
+                DurableFiles.writeAtomically(
+                        file, HEADER.wrap(print(store.all()) + "\n").buffer());
             }
             storedRevision = next;
             failing = false;

@@ -1,9 +1,9 @@
 package io.quorate.tables.calls;
 
-import com.fasterxml.jackson.databind.util.RawValue;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
@@ -97,14 +97,17 @@ public final class LoggedCommands {
         if (ofMessages.orElse(null) instanceof Messages.Deliver batch) {
             ObjectNode json = JSON.objectNode();
             ArrayNode messages = json.putObject(LIBRARY + "Deliver").putArray("messages");
-            batch.messages().forEach(message -> messages.addRawValue(new RawValue(command(catalog, message.request()))));
+            batch.messages()
+                    .forEach(message -> messages.addRawValue(new RawValue(command(catalog, message.request()))));
             return json.toString();
         } else if (ofMessages.isPresent()) {
             return generic(MESSAGES, Messages.START, entry);
         } else if (Reserved.decode(entry) instanceof Reserved.Insert insert) {
             Catalog.TableInfo table = find(catalog.tables(), Catalog.TableInfo::name, insert.table());
             ObjectNode json = JSON.objectNode();
-            ArrayNode rows = json.putObject(LIBRARY + "Insert").put("table", table.name()).putArray("rows");
+            ArrayNode rows = json.putObject(LIBRARY + "Insert")
+                    .put("table", table.name())
+                    .putArray("rows");
             insert.rows().forEach(row -> rows.addRawValue(new RawValue(CallJson.exactly(table.row(), row))));
             return json.toString();
         }
@@ -127,6 +130,8 @@ public final class LoggedCommands {
     }
 
     private static String named(String name, Shape shape, Bytes tuple) {
-        return JSON.objectNode().putRawValue(name, new RawValue(CallJson.exactly(shape, tuple))).toString();
+        return JSON.objectNode()
+                .putRawValue(name, new RawValue(CallJson.exactly(shape, tuple)))
+                .toString();
     }
 }

@@ -1,12 +1,12 @@
 package io.quorate.tables.rows;
 
-import java.io.IOException;
-import io.quorate.wal.io.TextInput;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.wal.io.TextInput;
 import io.quorate.wal.log.Bytes;
+import java.io.IOException;
 
 /**
  * Converts requests and results. Their JSON is that of rows, except that a {@code long} is written as a string, which JavaScript cannot round.

@@ -1,6 +1,5 @@
 package io.quorate.tables.rows;
 
-import io.quorate.wal.io.TextInput;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -12,6 +11,7 @@ import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.Shape.Field;
 import io.quorate.tables.codec.Shape.Scalar;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.wal.io.TextInput;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,5 @@
 package io.quorate.tables.rows;
 
-import io.quorate.wal.io.TextInput;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleWriter;
@@ -10,6 +9,7 @@ import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.Reserved.Inserted;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.io.TextInput;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;

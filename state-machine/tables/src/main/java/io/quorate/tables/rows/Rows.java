@@ -1,6 +1,5 @@
 package io.quorate.tables.rows;
 
-import io.quorate.wal.io.TextInput;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleWriter;
@@ -13,6 +12,7 @@ import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.io.TextInput;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.node.watch;
 
-import io.quorate.wal.io.ChecksumHeader;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
@@ -10,6 +9,7 @@ import io.quorate.statemachine.node.ops.NoteKind;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.io.ChecksumHeader;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -86,9 +86,7 @@ public final class OutboxFile {
         } else {
             String rest = VERSION + "\n" + AdminJson.write(new Entries(entries)).toString() + "\n";
             DurableFiles.writeAtomically(
-                    directory.resolve(NAME),
-                    HEADER.wrap(rest)
-                            .buffer());
+                    directory.resolve(NAME), HEADER.wrap(rest).buffer());
         }
         if (Files.deleteIfExists(directory.resolve(LOSSES)) || deleted) {
             DurableFiles.syncDirectory(directory);

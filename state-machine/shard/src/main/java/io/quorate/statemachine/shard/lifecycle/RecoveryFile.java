@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.wal.io.ChecksumHeader;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.io.ChecksumHeader;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -32,7 +32,9 @@ public final class RecoveryFile {
     RecoveryFile(Path file) throws IOException {
         this.file = file;
         if (Files.exists(file)) {
-            String[] lines = HEADER.unwrap(Bytes.wrap(Files.readAllBytes(file)).utf8()).orElse("").split("\n", 2);
+            String[] lines = HEADER.unwrap(Bytes.wrap(Files.readAllBytes(file)).utf8())
+                    .orElse("")
+                    .split("\n", 2);
             if (lines.length < 2) {
                 throw new IOException(
                         file + " is damaged, or was written by a newer build; rebuild this node from its peers");
@@ -59,8 +61,7 @@ public final class RecoveryFile {
         Set<PeerId> all = new TreeSet<>(lost);
         all.addAll(moreLost);
         String body = all.stream().map(PeerId::toString).collect(Collectors.joining(",")) + "\n" + newPlan;
-        DurableFiles.writeAtomically(
-                file, HEADER.wrap(body).buffer());
+        DurableFiles.writeAtomically(file, HEADER.wrap(body).buffer());
         lost = Set.copyOf(all);
         plan = newPlan;
     }

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.wal.io.ChecksumHeader;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -13,6 +12,7 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.io.ChecksumHeader;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.CorruptFormatException;
@@ -165,7 +165,9 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
             throw new CorruptFormatException(
                     file + " is no shard file of version 1 or 2; is this the data directory of a newer version?");
         }
-        String body = header.unwrap(text).orElseThrow(() -> new CorruptFormatException(file + " is damaged: its checksum is not that of its content"));
+        String body = header.unwrap(text)
+                .orElseThrow(() ->
+                        new CorruptFormatException(file + " is damaged: its checksum is not that of its content"));
         try {
             return decode(JSON.readTree(body));
         } catch (JsonProcessingException | IllegalArgumentException e) {

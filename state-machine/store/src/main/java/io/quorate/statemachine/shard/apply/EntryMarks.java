@@ -1,6 +1,5 @@
 package io.quorate.statemachine.shard.apply;
 
-import io.quorate.wal.io.ChecksumHeader;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -8,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.replica.EntryHeldException;
 import io.quorate.statemachine.replica.EntryVerdicts;
 import io.quorate.statemachine.shard.apply.SkipMark.State;
+import io.quorate.wal.io.ChecksumHeader;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogEntry;
@@ -145,7 +145,9 @@ public final class EntryMarks implements EntryVerdicts {
         if (!HEADER.begins(text)) {
             throw new CorruptFormatException(file + " is no file of marks of version 1; is it of a newer version?");
         }
-        String body = HEADER.unwrap(text).orElseThrow(() -> new CorruptFormatException(file + " is damaged: its checksum is not that of its content; rebuild this peer from the others"));
+        String body = HEADER.unwrap(text)
+                .orElseThrow(() -> new CorruptFormatException(file
+                        + " is damaged: its checksum is not that of its content; rebuild this peer from the others"));
         Map<Long, SkipMark> found = new TreeMap<>();
         try {
             JsonNode list = JSON.readTree(body).path("marks");
