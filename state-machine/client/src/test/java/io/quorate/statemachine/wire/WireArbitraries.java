@@ -137,7 +137,8 @@ public final class WireArbitraries extends DomainContextBase {
                                 concern(),
                                 timeout,
                                 record().list().ofMinSize(1).ofMaxSize(8))
-                        .as(ClientRequest.AppendGroup::new),
+                        .as((id, shard, life, concern, millis, records) ->
+                                new ClientRequest.AppendGroup(id, shard, life, concern, millis, records, false)),
                 Combinators.combine(
                                 id(),
                                 shard(),
@@ -159,20 +160,23 @@ public final class WireArbitraries extends DomainContextBase {
                 Combinators.combine(
                                 Arbitraries.integers().between(1, 0xffff), cluster(), peerId(), count(), id(), count())
                         .as(ServerResponse.Welcome::new),
-                Combinators.combine(id(), count(), lsn(1), result()).as(ServerResponse.CommittedRun::new),
+                Combinators.combine(id(), count(), lsn(1), result())
+                        .as((id, count, lsn, result) -> new ServerResponse.CommittedRun(id, count, lsn, result, 0)),
                 Combinators.combine(
                                 id(),
                                 lsn(1),
                                 result(),
                                 text().set().ofMinSize(1).ofMaxSize(4))
-                        .as(ServerResponse.CommittedShort::new),
+                        .as((id, lsn, result, missing) ->
+                                new ServerResponse.CommittedShort(id, lsn, result, missing, 0)),
                 Combinators.combine(id(), count(), Arbitraries.longs(), Arbitraries.longs())
                         .as(ServerResponse.DurableRun::new),
                 Combinators.combine(id(), count(), Arbitraries.of(RejectReason.class), text(), hint)
-                        .as(ServerResponse.RejectedRun::new),
+                        .as((id, count, reason, message, leader) ->
+                                new ServerResponse.RejectedRun(id, count, reason, message, leader, Optional.empty())),
                 Combinators.combine(id(), count(), text()).as(ServerResponse.IndeterminateRun::new),
                 Combinators.combine(id(), lsn(0), bytes().list().ofMinSize(1).ofMaxSize(8))
-                        .as(ServerResponse.ResultRun::new),
+                        .as((id, lsn, values) -> new ServerResponse.ResultRun(id, lsn, values, 0)),
                 Combinators.combine(
                                 id(),
                                 Combinators.combine(peerId(), life())
