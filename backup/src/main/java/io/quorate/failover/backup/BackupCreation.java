@@ -151,17 +151,9 @@ final class BackupCreation implements BackupProcedure.Copying {
         Map<FamilyKey, ShardRole> roles = new HashMap<>();
         inventory.shards().forEach(shard -> FamilyKey.of(shard.name(), shard.history())
                 .ifPresent(key -> roles.put(key, shard.standby() ? ShardRole.STANDBY : ShardRole.PRIMARY)));
-        try {
-            return calls.onMetadata(LineageOperations.LIST, AdminOperation.EMPTY).items().stream()
-                    .map(item ->
-                            new SavedFamily(item.key(), item.family(), roles.getOrDefault(item.key(), ShardRole.NONE)))
-                    .toList();
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-            return List.of(); // Release 0.3 keeps no lineage.
-        }
+        return calls.onMetadata(LineageOperations.LIST, AdminOperation.EMPTY).items().stream()
+                .map(item -> new SavedFamily(item.key(), item.family(), roles.getOrDefault(item.key(), ShardRole.NONE)))
+                .toList();
     }
 
     private ShardInventory copyAll(CopyReceipts receipts) throws IOException {

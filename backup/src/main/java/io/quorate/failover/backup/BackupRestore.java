@@ -29,7 +29,6 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.LogLife;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -284,18 +283,10 @@ final class BackupRestore {
         if (families.isEmpty()) {
             return;
         }
-        try {
-            calls.onMetadata(
-                    LineageOperations.ADOPT,
-                    new LineageOperations.Adopt(backup.manifest().cluster(), families),
-                    calls.deadline() + LineageOperations.ADOPTION.toNanos());
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-            report.warn(
-                    "the nodes run release 0.3, and cannot ask whether a standby was promoted; check that yourself");
-        }
+        calls.onMetadata(
+                LineageOperations.ADOPT,
+                new LineageOperations.Adopt(backup.manifest().cluster(), families),
+                calls.deadline() + LineageOperations.ADOPTION.toNanos());
     }
 
     /** Returns true for a standby whose last timeline is its own. */
@@ -358,11 +349,9 @@ final class BackupRestore {
                 BackupException.Reason.REFUSED, BackupException.describe(cause) + "; nothing was changed", cause);
     }
 
-    /** An earlier build would load a gossip state, and then prefer it to its own later checkpoints. */
     private void checkNode(NodeRecord node) {
-        NodeOps.Hello hello;
         try {
-            hello = calls.eventually(
+            calls.eventually(
                     calls.deadline(),
                     "node " + node.node(),
                     () -> calls.call(node.as(Role.VOTER), NodeOps.HELLO, AdminOperation.EMPTY));
@@ -371,11 +360,6 @@ final class BackupRestore {
                     e.error(),
                     "a restore needs all nodes, so start or remove " + node.node() + ": " + e.getMessage(),
                     e);
-        }
-        if (hello.featureLevels().newest() < VersionSupport.EMBEDDING) {
-            throw new AdminException(
-                    AdminError.REFUSED,
-                    "node " + node.node() + " runs a build that cannot restore backups; upgrade it");
         }
     }
 

@@ -173,8 +173,7 @@ public final class BackupScheduleAdmin {
             }
             throw new AdminException(
                     AdminError.UNSUPPORTED,
-                    node
-                            + " cannot run a backup schedule; upgrade all nodes from release 0.3, and start a BackupScheduler on embedded ones",
+                    node + " cannot run a backup schedule; start a BackupScheduler on embedded nodes",
                     e);
         }
     }

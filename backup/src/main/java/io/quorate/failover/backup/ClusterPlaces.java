@@ -140,8 +140,7 @@ public final class ClusterPlaces {
         return failure.kind() == AdminError.UNKNOWN_OPERATION
                 ? new AdminException(
                         AdminError.UNSUPPORTED,
-                        node
-                                + " cannot run a backup or a restore: it is of release 0.3, or is embedded without a BackupScheduler",
+                        node + " cannot run a backup or a restore: it is embedded without a BackupScheduler",
                         failure)
                 : failure;
     }

@@ -62,7 +62,7 @@ public final class PlaceOps {
         }
     }
 
-    /** @param conditions one for each backup; release 0.4 sends none */
+    /** @param conditions one for each backup */
     public record Listing(List<BackupInfo> backups, @IfSet List<Condition> conditions) {
         static Listing of(List<BackupCondition> all) {
             return new Listing(
@@ -74,10 +74,9 @@ public final class PlaceOps {
         }
 
         List<BackupCondition> joined() {
-            Condition unknown = new Condition(Optional.empty(), Optional.empty(), false, List.of());
             List<BackupCondition> all = new ArrayList<>();
             for (int i = 0; i < backups.size(); i++) {
-                Condition found = i < conditions.size() ? conditions.get(i) : unknown;
+                Condition found = conditions.get(i);
                 all.add(new BackupCondition(
                         backups.get(i), found.verified(), found.damage(), found.inUse(), found.lastCopyOf()));
             }

@@ -14,8 +14,6 @@ import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.RestoreProgress;
 import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.node.ops.ProtectionLapses;
-import io.quorate.statemachine.service.AdminError;
-import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.route.Route;
 import java.util.ArrayList;
@@ -40,16 +38,16 @@ record RestoredProtection(
         for (PossibleLoss loss : original().losses()) {
             report.warn("shard " + saved.name() + " may have lost data before the backup: " + loss.message());
             if (replacesOriginal && !admin.cluster().equals(Optional.of(origin))) {
-                tellLosses(
-                        NodeModules.calls(admin),
-                        LossOps.RECORD,
-                        new PossibleLoss(
-                                loss.id(),
-                                loss.shard(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                loss.message(),
-                                loss.timeMillis()));
+                NodeModules.calls(admin)
+                        .onMetadata(
+                                LossOps.RECORD,
+                                new PossibleLoss(
+                                        loss.id(),
+                                        loss.shard(),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        loss.message(),
+                                        loss.timeMillis()));
             }
         }
     }
@@ -66,18 +64,11 @@ record RestoredProtection(
             return;
         }
         ClusterCalls calls = NodeModules.calls(admin);
-        try {
-            calls.onLeader(
-                    saved.name(),
-                    LineageOperations.SEPARATE,
-                    new LineageOperations.Copy(saved.name(), Optional.of(origin).filter(cluster -> !independent)),
-                    calls.deadline());
-        } catch (AdminException e) {
-            // Release 0.4 only leaves the lineage out.
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-        }
+        calls.onLeader(
+                saved.name(),
+                LineageOperations.SEPARATE,
+                new LineageOperations.Copy(saved.name(), Optional.of(origin).filter(cluster -> !independent)),
+                calls.deadline());
     }
 
     static boolean hasFamily(BackupManifest backup, SavedShard saved) {
@@ -111,17 +102,6 @@ record RestoredProtection(
         if (replacesOriginal && !saved.standby() && !original().archives().isEmpty()) {
             String places = String.join(", ", original().archives());
             new ProtectionLapses.EndedArchive(saved.name().value(), places, true).send(NodeModules.calls(admin));
-        }
-    }
-
-    static <Q> void tellLosses(ClusterCalls calls, AdminOperation<Q, AdminOperation.Empty> operation, Q request) {
-        try {
-            calls.onMetadata(operation, request);
-        } catch (AdminException e) {
-            // Release 0.3 records no losses.
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
         }
     }
 }

@@ -224,14 +224,7 @@ final class RestoredShard {
     }
 
     private void store(Mark next) {
-        try {
-            calls.onMetadata(BackupOps.ADVANCE, next);
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-            calls.onMetadata(BackupOps.MARK, next); // The metadata leader runs release 0.3.
-        }
+        calls.onMetadata(BackupOps.ADVANCE, next);
         mark = next;
     }
 
@@ -304,8 +297,7 @@ final class RestoredShard {
 
     /** The shard serves before it has its files, and the restore may never come back for them. */
     private void reportMissingFiles() {
-        RestoredProtection.tellLosses(
-                calls,
+        calls.onMetadata(
                 LossOps.RECORD,
                 new PossibleLoss(
                         mark.idOfMissingFiles(),
@@ -319,7 +311,7 @@ final class RestoredShard {
 
     private void end() {
         if (!saved.files().isEmpty()) {
-            RestoredProtection.tellLosses(calls, LossOps.CLEAR, new LossOps.Id(mark.idOfMissingFiles()));
+            calls.onMetadata(LossOps.CLEAR, new LossOps.Id(mark.idOfMissingFiles()));
         }
         store(mark.at(Stage.FINISHED));
     }

@@ -74,8 +74,6 @@ public final class ScheduleOps {
     public record Permit(long series, long sequence, List<PossibleLoss> losses) {}
 
     /**
-     * Release 0.4 sends only the first two fields.
-     *
      * @param nowMillis the leader's wall clock
      * @param backups the latest of the scheduled ones, the oldest first
      */

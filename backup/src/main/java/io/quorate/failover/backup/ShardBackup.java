@@ -149,21 +149,11 @@ final class ShardBackup {
                 .map(AdminReplies.SlotInfo::target)
                 .filter(ArchiveTarget::isOne)
                 .forEach(target -> places.add(ArchiveTarget.parse(target).place()));
-        try {
-            places.addAll(calls.onMetadata(ProtectionLapses.ENDED, new ProtectionLapses.EndedQuery(shard, true))
-                    .places());
-            places.addAll(calls.onLeader(
-                            shard,
-                            ProtectionLapses.ENDED,
-                            new ProtectionLapses.EndedQuery(shard, false),
-                            calls.deadline())
-                    .places());
-        } catch (AdminException e) {
-            // Release 0.4 does not say.
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-        }
+        places.addAll(calls.onMetadata(ProtectionLapses.ENDED, new ProtectionLapses.EndedQuery(shard, true))
+                .places());
+        places.addAll(calls.onLeader(
+                        shard, ProtectionLapses.ENDED, new ProtectionLapses.EndedQuery(shard, false), calls.deadline())
+                .places());
         return List.copyOf(places);
     }
 
@@ -186,30 +176,16 @@ final class ShardBackup {
     }
 
     private List<PossibleLoss> lossesOf(ShardId shard) {
-        try {
-            return calls.onMetadata(LossOps.LIST, AdminOperation.EMPTY).losses().stream()
-                    .filter(loss -> isOrWasSplitInto(loss.shard(), shard))
-                    .toList();
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-            return List.of(); // Release 0.3 records no losses.
-        }
+        return calls.onMetadata(LossOps.LIST, AdminOperation.EMPTY).losses().stream()
+                .filter(loss -> isOrWasSplitInto(loss.shard(), shard))
+                .toList();
     }
 
     private SavedState withChain(SavedState state, ShardId shard) {
-        try {
-            return state.position()
-                    .map(position -> state.at(position.with(calls.onLeader(BackupOps.CHAIN, new LogOps.Of(shard))
-                            .encoded())))
-                    .orElse(state);
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-            return state;
-        }
+        return state.position()
+                .map(position -> state.at(position.with(
+                        calls.onLeader(BackupOps.CHAIN, new LogOps.Of(shard)).encoded())))
+                .orElse(state);
     }
 
     private Optional<SavedState> copyState(ShardDescriptor shard, Supplier<String> source) throws IOException {

@@ -12,7 +12,6 @@ import picocli.CommandLine.Spec;
 /** Prints the completion script. */
 @Command(
         name = "completion",
-        aliases = "generate-completion",
         description = {
             "Prints a completion script for bash and zsh.",
             "",

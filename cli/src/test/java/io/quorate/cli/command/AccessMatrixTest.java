@@ -291,8 +291,7 @@ class AccessMatrixTest {
         assertThat(ClientRequest.class.getPermittedSubclasses())
                 .allMatch(kind -> kind == ClientRequest.Hello.class
                         || requests.keySet().stream().anyMatch(kind::isInstance));
-        requests.forEach((request, needed) -> HOLDERS.forEach(holder -> assertThat(
-                        rejection(holder, ClientRequest.Hello.ACCESS_CONTROL, request))
+        requests.forEach((request, needed) -> HOLDERS.forEach(holder -> assertThat(rejection(holder, request))
                 .as("%s by %s", request, holder.name())
                 .isEqualTo(holder.has(needed) ? Optional.empty() : Optional.of(RejectReason.PERMISSION_DENIED))));
     }
@@ -301,15 +300,10 @@ class AccessMatrixTest {
     void aWriterCannotAppendControlEntries() {
         for (String shard : List.of("orders", "carts")) {
             Stream.of(EntryKind.values()).filter(EntryKind::isInternal).forEach(kind -> assertThat(
-                            rejection(writer, ClientRequest.Hello.ACCESS_CONTROL, append(shard, kind)))
+                            rejection(writer, append(shard, kind)))
                     .as("%s to %s", kind, shard)
                     .contains(RejectReason.INVALID));
         }
-    }
-
-    @Test
-    void anOlderClientGetsAReasonThatItKnows() {
-        assertThat(rejection(writer, 1, append("meta", EntryKind.USER))).contains(RejectReason.INVALID);
     }
 
     private static ClientRequest query(String shard) {
@@ -333,9 +327,10 @@ class AccessMatrixTest {
                 false);
     }
 
-    private static Optional<RejectReason> rejection(Holder holder, int protocol, ClientRequest request) {
+    private static Optional<RejectReason> rejection(Holder holder, ClientRequest request) {
         RawCall call = new RawCall(holder.channel(), QuorateMethods.STREAM.getFullMethodName())
-                .send(RequestCodec.encode(List.of(new ClientRequest.Hello(protocol, Optional.empty()), request)));
+                .send(RequestCodec.encode(
+                        List.of(new ClientRequest.Hello(ClientRequest.Hello.PROTOCOL, Optional.empty()), request)));
         if (ConnectionProblem.isRefusal(call.finish())) {
             assertThat(call.answers()).isEmpty();
             return Optional.of(RejectReason.PERMISSION_DENIED);

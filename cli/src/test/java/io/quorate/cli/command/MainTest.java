@@ -58,9 +58,6 @@ class MainTest {
         CommandRun run = CommandRun.of("completion");
         assertThat(run.status()).isZero();
         assertThat(run.out()).startsWith("#!/usr/bin/env bash").contains("shards", "completion");
-        assertThat(CommandRun.of("generate-completion").out())
-                .as("its former name")
-                .isEqualTo(run.out());
         assertThat(CommandRun.of("completion", "--help").out()).contains("bash", "zsh", "PATH");
     }
 

@@ -71,8 +71,8 @@ final class SiteLink implements AutoCloseable {
         } catch (AdminException e) {
             leader = Optional.empty();
             throw e.kind() == AdminError.UNKNOWN_OPERATION
-                    ? ArbiterProtocol.refused("the leader of shard " + site.shard()
-                            + " is of an older version, or is embedded without Failover.start")
+                    ? ArbiterProtocol.refused(
+                            "the leader of shard " + site.shard() + " is embedded without Failover.start")
                     : e;
         } catch (RejectedExecutionException e) {
             throw new AdminException(AdminError.INTERRUPTED, "the connection was closed", e);

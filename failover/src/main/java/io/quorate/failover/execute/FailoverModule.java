@@ -119,12 +119,10 @@ public final class FailoverModule implements NodeModule {
         FailoverPolicy wanted = FailoverJson.valueOf(request.policy());
         store.update(now -> {
             request.node().ifPresent(now::checkKnown);
-            // A caller of an earlier release neither sees nor changes the setting for rebalancing.
-            boolean unseen = now.policy().rebalance() && !expected.rebalance();
-            if (!now.policy().equals(unseen ? expected.withRebalance(true) : expected)) {
+            if (!now.policy().equals(expected)) {
                 throw new AdminException(AdminError.CONFLICT, "another caller has changed the failover policy");
             }
-            now.setPolicy(unseen ? wanted.withRebalance(true) : wanted);
+            now.setPolicy(wanted);
         });
         return FailoverJson.write(wanted);
     }

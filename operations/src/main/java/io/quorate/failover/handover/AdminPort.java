@@ -52,15 +52,9 @@ final class AdminPort implements ClusterPort {
                 return calls.call(leader, operation, request);
             } catch (AdminException e) {
                 leaders.remove(shard);
-                throw switch (e.kind()) {
-                    case UNKNOWN_OPERATION ->
-                        new AdminException(
-                                AdminError.UNSUPPORTED,
-                                "the leader of shard " + shard + " runs release 0.2 or older; upgrade its nodes first",
-                                e);
-                    case UNKNOWN_SHARD -> new AdminException(AdminError.NOT_LEADER, e.getMessage(), e);
-                    default -> e;
-                };
+                throw e.kind() == AdminError.UNKNOWN_SHARD
+                        ? new AdminException(AdminError.NOT_LEADER, e.getMessage(), e)
+                        : e;
             }
         });
     }

@@ -5,7 +5,6 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
-import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -33,9 +32,7 @@ record TrimSupport(int applyVersion, Map<NodeId, Optional<Integer>> sinceVersion
                 }
             } catch (AdminException down) {
                 Attempts.rethrowIfDenied(down);
-                if (down.kind() == AdminError.UNKNOWN_OPERATION) { // The node runs release 0.3.
-                    answers.put(peer.id().node(), Optional.empty());
-                } else if (peer.id().equals(leader.self())) {
+                if (peer.id().equals(leader.self())) {
                     throw down;
                 }
             }

@@ -44,7 +44,7 @@ record RejoinCalls(ClusterAdmin admin, ShardId shard) implements RemovalGate.Sha
                 .findAny();
     }
 
-    /** Returns nothing if the metadata leader runs an earlier release, or is embedded without failover. */
+    /** Returns nothing if the metadata leader is embedded without failover. */
     <Q, R> Optional<R> ifSupported(AdminOperation<Q, R> operation, Q request) {
         try {
             return Optional.of(NodeModules.calls(admin).onMetadata(operation, request));
@@ -84,22 +84,15 @@ record RejoinCalls(ClusterAdmin admin, ShardId shard) implements RemovalGate.Sha
     }
 
     @Override
-    public Optional<LogOps.Held> askSuccessor(Lsn last) {
+    public LogOps.Held askSuccessor(Lsn last) {
         ClusterCalls calls = NodeModules.calls(admin);
         long deadline =
                 System.nanoTime() + Math.min(MAX_WAIT.toNanos(), calls.timeout().toNanos() / 2);
-        try {
-            return Optional.of(Attempts.settled(
-                    deadline,
-                    "the successor of shard " + shard,
-                    () -> calls.onLeader(LogOps.HELD, new LogOps.UpTo(shard, last)),
-                    answer -> answer.proven() || answer.successorRemoved()));
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+        return Attempts.settled(
+                deadline,
+                "the successor of shard " + shard,
+                () -> calls.onLeader(LogOps.HELD, new LogOps.UpTo(shard, last)),
+                answer -> answer.proven() || answer.successorRemoved());
     }
 
     @Override
@@ -118,15 +111,8 @@ record RejoinCalls(ClusterAdmin admin, ShardId shard) implements RemovalGate.Sha
         return copy;
     }
 
-    /** A leader of release 0.4 or earlier cannot. */
     @Override
     public void banPromotion() {
-        try {
-            NodeModules.calls(admin).onLeader(LogOps.BAN, new LogOps.Of(shard));
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-        }
+        NodeModules.calls(admin).onLeader(LogOps.BAN, new LogOps.Of(shard));
     }
 }

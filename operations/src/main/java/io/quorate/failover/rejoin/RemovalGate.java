@@ -19,8 +19,8 @@ record RemovalGate(Shard former, ShardId shard) {
     interface Shard {
         ReplicaStatus leader();
 
-        /** Has it ask its successor for the entries up to one. Returns nothing if it runs release 0.4 or earlier. */
-        Optional<LogOps.Held> askSuccessor(Lsn last);
+        /** Has it ask its successor for the entries up to one. */
+        LogOps.Held askSuccessor(Lsn last);
 
         /** Has it set a copy of its replica aside, and checks that the copy has every entry. */
         SetAsideReplica setAside(ReplicaStatus leader, String reason);
@@ -70,15 +70,11 @@ record RemovalGate(Shard former, ShardId shard) {
      * @throws RejoinException if the shard must stay, because it may have to be promoted again
      */
     Optional<String> reasonToKeep(boolean wholeState, Lsn fork) {
-        Optional<LogOps.Held> answer = former.askSuccessor(wholeState ? Lsn.ZERO : fork);
-        if (answer.isEmpty()) {
-            return Optional.of("its leader ran a release that cannot check its successor")
-                    .filter(reason -> !wholeState);
-        }
-        if (answer.get().proven()) {
+        LogOps.Held answer = former.askSuccessor(wholeState ? Lsn.ZERO : fork);
+        if (answer.proven()) {
             return Optional.empty();
         }
-        if (answer.get().successorRemoved()) {
+        if (answer.successorRemoved()) {
             return Optional.of(REMOVED).filter(reason -> !wholeState);
         }
         throw new RejoinException(
@@ -86,7 +82,7 @@ record RemovalGate(Shard former, ShardId shard) {
                 "shard " + shard + " may be the last copy of its entries"
                         + (fork.equals(Lsn.ZERO) ? "" : " up to " + fork)
                         + ", because no successor shows that it has them ("
-                        + answer.get().objection()
+                        + answer.objection()
                         + "); nothing was changed. If the successor is down, start it and repeat this. If it is lost or has lost"
                         + " data, run 'quorate standby promote " + shard + "' to continue here. To rejoin regardless,"
                         + " and keep a copy of the whole shard, add --set-aside");

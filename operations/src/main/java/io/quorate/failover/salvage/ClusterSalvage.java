@@ -36,14 +36,7 @@ public record ClusterSalvage(ClusterCalls calls, Consumer<String> progress) {
     public Optional<String> discard(SetAsideReplica replica) {
         Optional<String> address = addressOf(replica);
         address.ifPresent(at -> deleteFiles(at, replica));
-        try {
-            calls.onMetadata(SalvageOperations.FORGET, request(replica, 0));
-        } catch (AdminException e) {
-            if (address.isEmpty() || e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-            return Optional.of("if 'quorate status' names it after all nodes are upgraded, repeat this");
-        }
+        calls.onMetadata(SalvageOperations.FORGET, request(replica, 0));
         return address.isPresent()
                 ? Optional.empty()
                 : Optional.of("only the report is deleted, because " + elsewhere(replica));

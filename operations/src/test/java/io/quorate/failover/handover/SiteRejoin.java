@@ -9,7 +9,6 @@ import io.quorate.statemachine.ship.ModelProof;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.ShardGuard;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.LongStream;
 
 /** Rejoins a former primary of a model site through the real gate for its removal. */
@@ -90,10 +89,10 @@ final class SiteRejoin extends ModelGate {
     }
 
     @Override
-    public Optional<LogOps.Held> askSuccessor(Lsn last) {
+    public LogOps.Held askSuccessor(Lsn last) {
         meanwhile.run();
         if (hasYielded()) {
-            return Optional.of(new LogOps.Held(former.site.lineage.hasWritableRival(former), "", false));
+            return new LogOps.Held(former.site.lineage.hasWritableRival(former), "", false);
         }
         boolean proven = possibleSuccessors().stream()
                 .anyMatch(other -> ModelProof.proves(
@@ -101,10 +100,10 @@ final class SiteRejoin extends ModelGate {
                         new Lsn(other.entries.size()),
                         former.shard().history(),
                         last));
-        return Optional.of(new LogOps.Held(
+        return new LogOps.Held(
                 proven,
                 "",
-                former.neighbors().successor().filter(Successor::removed).isPresent()));
+                former.neighbors().successor().filter(Successor::removed).isPresent());
     }
 
     @Override

@@ -68,10 +68,6 @@ public final class PolicyCalls {
         return calls.eventually(deadline, "the change of the failover policy", () -> {
             StoredPolicy before = call(STATUS, Query.of(0), deadline).policy();
             StoredPolicy after = change.apply(before);
-            if (after.rebalance() && !before.rebalance()) {
-                // A leader of an earlier release refuses this call, but would ignore the setting.
-                call(SPACE, AdminOperation.EMPTY, deadline);
-            }
             return call(SET_POLICY, new SetPolicy(node, before, after), deadline);
         });
     }
@@ -93,7 +89,7 @@ public final class PolicyCalls {
             throw new AdminException(
                     AdminError.UNSUPPORTED,
                     "the metadata leader at " + leader
-                            + " does not run failover: it is stopping, is of an older version, or is embedded without Failover.start",
+                            + " does not run failover: it is stopping, or is embedded without Failover.start",
                     e);
         }
     }

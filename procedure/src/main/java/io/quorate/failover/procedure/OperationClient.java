@@ -205,7 +205,7 @@ public final class OperationClient {
         return new AdminException(
                 mayPass ? AdminError.NOT_LEADER : AdminError.UNSUPPORTED,
                 "the metadata leader at " + address
-                        + " runs no operations: it is starting or stopping, is of release 0.3 or older, or is embedded without Failover.start",
+                        + " runs no operations: it is starting or stopping, or is embedded without Failover.start",
                 cause);
     }
 }

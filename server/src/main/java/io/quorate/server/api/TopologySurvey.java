@@ -17,8 +17,6 @@ import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.node.ops.ModuleContext;
-import io.quorate.statemachine.service.AdminError;
-import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.membership.MemberState;
 import io.quorate.wal.membership.MemberStatus;
@@ -69,9 +67,6 @@ final class TopologySurvey implements AutoCloseable {
     private final Map<String, RepeatedCall<NodeStatus>> polls = new HashMap<>();
     private final RepeatedCall<PlannerReport> planner;
     private Optional<MetadataCopy> metadata = Optional.empty();
-
-    /** The newest copy with routes. Nodes are asked for one that is newer than this, because those of release 0.5 send none. */
-    private Optional<MetadataCopy> routed = Optional.empty();
 
     private List<FailoverDecision> history = List.of();
     private List<OperationStatus> operations = List.of();
@@ -128,7 +123,7 @@ final class TopologySurvey implements AutoCloseable {
                                 policy,
                                 answers,
                                 shared.map(TopologyView::standbys).orElse(List.of()),
-                                routed.flatMap(MetadataCopy::routes))
+                                metadata.flatMap(MetadataCopy::routes))
                         .assemble(node.cluster(), node.self().node(), failover, history, operations));
             } catch (RejectedExecutionException closed) {
                 throw ClusterGateway.notServing();
@@ -166,7 +161,7 @@ final class TopologySurvey implements AutoCloseable {
     }
 
     private void ask(Set<String> addresses, Map<String, NodeStatus> answers, List<Census.Silent> silent) {
-        StatusRequest request = new StatusRequest(Optional.empty(), Optional.of(revision(routed)));
+        StatusRequest request = new StatusRequest(Optional.empty(), Optional.of(revision(metadata)));
         Slowdown slowdown = node.shards().executors().threads().cpu().slowdown();
         for (String address : addresses) {
             Duration timeout = Duration.ofNanos(
@@ -187,10 +182,6 @@ final class TopologySurvey implements AutoCloseable {
                     .flatMap(NodeStatus::metadata)
                     .filter(copy -> copy.revision().isAfter(revision(metadata)))
                     .or(() -> metadata);
-            routed = reply.value()
-                    .flatMap(NodeStatus::metadata)
-                    .filter(copy -> copy.routes().isPresent() && copy.revision().isAfter(revision(routed)))
-                    .or(() -> routed);
         }
     }
 
@@ -228,19 +219,9 @@ final class TopologySurvey implements AutoCloseable {
                                 .value(),
                         calls.call(address, FailoverModule.HISTORY, query, ClusterCalls.STEP)
                                 .value(),
-                        askOperations(address)));
+                        calls.call(address, OperationOps.LIST, AdminOperation.EMPTY)
+                                .operations()));
         return planner.await().value();
-    }
-
-    private List<OperationStatus> askOperations(String address) {
-        try {
-            return calls.call(address, OperationOps.LIST, AdminOperation.EMPTY).operations();
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-            return List.of(); // A leader of release 0.3 or older runs none.
-        }
     }
 
     @Override

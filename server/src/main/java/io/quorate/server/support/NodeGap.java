@@ -17,7 +17,6 @@ public record NodeGap(String node, String address, Reason reason) {
         NO_ANSWER("it did not answer"),
         DENIED("it requires the role operator"),
         OTHER_CLUSTER("it belongs to another cluster"),
-        OLDER_RELEASE("it runs release 0.3 or earlier"),
         NOT_SERVING("it does not serve in a cluster"),
         EMBEDDED("the program that embeds it owns its settings and its log"),
         OWN_LOGGING("its own Logback file has replaced Quorate's log setup"),
@@ -46,9 +45,6 @@ public record NodeGap(String node, String address, Reason reason) {
             case PERMISSION_DENIED -> Reason.DENIED;
             case REFUSED -> Reason.OWN_LOGGING;
             default -> {
-                if (node.release().isEmpty()) {
-                    yield Reason.OLDER_RELEASE;
-                }
                 if (node.cluster().isEmpty() || node.outOfService().isPresent()) {
                     yield Reason.NOT_SERVING;
                 }

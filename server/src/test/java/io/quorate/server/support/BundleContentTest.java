@@ -15,7 +15,6 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -126,14 +125,10 @@ class BundleContentTest {
     @Test
     void aNodeWithoutTheOperationIsNamedByItsCause() {
         String status = """
-                {"node":"n1","peer":"n1.d2d313146fa15646","address":"h:1","cluster":"%s"%s}""";
+                {"node":"n1","peer":"n1.d2d313146fa15646","address":"h:1","cluster":"%s"}""";
         AdminException unknown = new AdminException("UNKNOWN_OPERATION", "no such operation");
-        Map.of("", NodeGap.Reason.OLDER_RELEASE, ",\"release\":\"0.4\"", NodeGap.Reason.EMBEDDED)
-                .forEach((release, reason) -> {
-                    NodeStatus node =
-                            AdminJson.read(parse(status.formatted(UUID.randomUUID(), release)), NodeStatus.class);
-                    assertThat(NodeGap.of(node, "h:1", unknown)).isEqualTo(new NodeGap("n1", "h:1", reason));
-                });
+        NodeStatus node = AdminJson.read(parse(status.formatted(UUID.randomUUID())), NodeStatus.class);
+        assertThat(NodeGap.of(node, "h:1", unknown)).isEqualTo(new NodeGap("n1", "h:1", NodeGap.Reason.EMBEDDED));
     }
 
     private static JsonNode parse(String json) {

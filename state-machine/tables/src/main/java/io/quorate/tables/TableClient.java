@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -122,11 +121,11 @@ public final class TableClient {
     public <R> R call(Request<R> request) {
         Call<R> call = prepare(request);
         if (call.handler.kind() == Kind.QUERY_ALL) {
-            return call.merged(call.askAndWait(query -> shards.queryAllAndWait(query, consistency, preference)));
+            return call.merged(shards.queryAllAndWait(call.query(), consistency, preference));
         }
         ShardClient shard = call.shard();
         return call.handler.kind() == Kind.QUERY
-                ? call.answer(call.askAndWait(query -> shard.queryAndWait(query, consistency, preference)))
+                ? call.answer(shard.queryAndWait(call.query(), consistency, preference))
                 : call.appendAndWait(shard);
     }
 
@@ -145,12 +144,11 @@ public final class TableClient {
     public <R> CompletableFuture<R> callAsync(Request<R> request) {
         Call<R> call = prepare(request);
         if (call.handler.kind() == Kind.QUERY_ALL) {
-            return call.ask(query -> shards.queryAll(query, consistency, preference))
-                    .thenApply(call::merged);
+            return shards.queryAll(call.query(), consistency, preference).thenApply(call::merged);
         }
         ShardClient shard = call.shard();
         return call.handler.kind() == Kind.QUERY
-                ? call.ask(query -> shard.query(query, consistency, preference)).thenApply(call::answer)
+                ? shard.query(call.query(), consistency, preference).thenApply(call::answer)
                 : call.append(shard);
     }
 
@@ -309,22 +307,9 @@ public final class TableClient {
             return TypedShard.of(shard, results, results).confirmedResultOf(outcome);
         }
 
-        /** Sends the query with its shapes. A node of 0.7 rejects that, so a rejected query is sent again without them. */
-        <T> T askAndWait(Function<Bytes, T> send) {
-            try {
-                return send.apply(handler.withShapes(bytes));
-            } catch (IllegalArgumentException rejected) {
-                return send.apply(bytes);
-            }
-        }
-
-        <T> CompletableFuture<T> ask(Function<Bytes, CompletableFuture<T>> send) {
-            return send.apply(handler.withShapes(bytes)).exceptionallyCompose(failure -> {
-                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                return cause instanceof IllegalArgumentException
-                        ? send.apply(bytes)
-                        : CompletableFuture.failedFuture(cause);
-            });
+        /** Returns the query with its shapes. */
+        Bytes query() {
+            return handler.withShapes(bytes);
         }
 
         R answer(QueryResult answer) {

@@ -6,15 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.service.AdminService;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -26,15 +23,10 @@ import io.quorate.topology.plan.Topology;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.thirdparty.io.grpc.Server;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -136,26 +128,6 @@ class ShardEnginesTest {
         ShardId planned = new ShardId("planned");
         admin.topology().apply(List.of(creation(planned, Map.of(N2, Role.VOTER))), step -> {});
         assertThat(admin.find(planned).consensus()).isEqualTo(SOLO);
-    }
-
-    @Test
-    void aNodeThatDoesNotKnowTheQuestionLacksTheEngine() throws IOException {
-        Server old = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(new AdminService((operation, json, principal) ->
-                        CompletableFuture.failedFuture(new AdminException("UNKNOWN_OPERATION", operation))))
-                .build()
-                .start();
-        String address = "127.0.0.1:" + old.getPort();
-        try (ClusterCalls calls = new ClusterCalls(
-                nodes.addresses(), Optional.empty(), LocalCluster.TIMEOUT, LocalCluster.TIMEOUT, line -> {})) {
-            assertRefused("REFUSED", () -> admin.addPeer(ALONE, address, true), address, "'solo'", "only Raft");
-            ShardDescriptor shard = admin.find(ALONE);
-            ShardDescriptor there =
-                    shard.withPeers(List.of(new Peer(shard.peers().get(0).id(), address, Role.VOTER)));
-            assertRefused("REFUSED", () -> new EngineChecks(calls).checkMembers(there, calls.deadline()), "only Raft");
-        } finally {
-            old.shutdownNow();
-        }
     }
 
     /** Such a command drops the engine from the descriptor that it sends. */

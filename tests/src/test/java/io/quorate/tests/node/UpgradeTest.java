@@ -27,6 +27,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -247,9 +248,12 @@ class UpgradeTest {
     @Test
     void theClusterIsRaisedOnceEveryNodeHasTheFeatureLevel() throws IOException {
         AdminService old = new AdminService((operation, json, principal) ->
-                CompletableFuture.completedFuture(Bytes.utf8("{\"featureLevels\":{\"oldest\":1,\"newest\":1},"
+                CompletableFuture.completedFuture(Bytes.utf8("{\"featureLevels\":{\"oldest\":1,\"newest\":12},"
                         + "\"node\":\"n9\",\"peer\":\"n9.0000000000000009\",\"address\":\"127.0.0.1:9\"}")));
-        Server stranger = NettyServerBuilder.forPort(0).addService(old).build().start();
+        Server stranger = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .addService(old)
+                .build()
+                .start();
         ShardId early = new ShardId("early");
         try (LocalCluster nodes = LocalCluster.embedded(directory, node -> new Stamps(2));
                 AdminClient client = new AdminClient(Optional.empty())) {
@@ -274,7 +278,7 @@ class UpgradeTest {
                         .objectNode()
                         .put("peer", "n9.0000000000000009")
                         .put("address", "127.0.0.1:" + stranger.getPort());
-                registration.putObject("featureLevels").put("oldest", 1).put("newest", 1);
+                registration.putObject("featureLevels").put("oldest", 1).put("newest", 12);
                 client.call(address, "nodes.register", registration, LocalCluster.TIMEOUT);
 
                 assertThat(admin.upgradeShard(META, OptionalInt.empty(), true).path("objections"))

@@ -4,9 +4,6 @@ import static io.quorate.tables.calls.TableService.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.quorate.statemachine.app.Application;
-import io.quorate.statemachine.app.StateTransaction;
-import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.kv.KvApplication;
@@ -25,10 +22,8 @@ import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tests.kit.ShardDriver;
 import io.quorate.wal.log.AppendOutcome;
-import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.IdempotencyKey;
-import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.WriteConcern;
 import java.nio.charset.StandardCharsets;
@@ -194,38 +189,15 @@ class JsonCallsTest {
         }
     }
 
-    /** Answers queries as release 0.7 does. */
-    private record OldRelease(Application library) implements Application {
-        @Override
-        public String name() {
-            return library.name();
-        }
-
-        @Override
-        public ApplyResult apply(LogEntry entry, StateTransaction transaction) {
-            return library.apply(entry, transaction);
-        }
-
-        @Override
-        public Bytes query(Bytes query, StateView view) {
-            if (query.startsWith(CallQuery.START)) {
-                throw new IllegalArgumentException("this version has no record \"CallQuery\"");
-            }
-            return library.query(query, view);
-        }
-    }
-
     @Test
     void aShardThatCannotPrepareSaysWhyAndHoldsUpNoOther() {
-        try (ShardDriver old = ShardDriver.of(() -> new OldRelease(new Library()));
-                ShardDriver keys = ShardDriver.of(KvApplication::new);
+        try (ShardDriver keys = ShardDriver.of(KvApplication::new);
                 ShardDriver current = ShardDriver.of(Library::new)) {
-            assertFails(Reason.OLD_RELEASE, "upgrade all its nodes", () -> prepare(old, "Count", ""));
             assertFails(Reason.NO_TABLES, "no TableApplication", () -> prepare(keys, "Count", ""));
 
             TableService route = new TableService(List.of(
                     CompletableFuture::new, // It never answers.
-                    () -> CompletableFuture.completedFuture(client(old)),
+                    () -> CompletableFuture.completedFuture(client(keys)),
                     () -> CompletableFuture.completedFuture(client(current))));
 
             assertThat(await(route.prepare("Count", Bytes.EMPTY, ReadPreference.PRIMARY))

@@ -136,9 +136,7 @@ public final class SwitchoverKind implements ProcedureKind<SwitchoverOptions> {
             throw new AdminException(
                     AdminError.NEEDS_CALLER,
                     "the standby's cluster does not confirm that the caller is its operator ("
-                            + (e.kind() == AdminError.UNKNOWN_OPERATION
-                                    ? "it runs release 0.4 or earlier"
-                                    : e.getMessage())
+                            + e.getMessage()
                             + "); run 'quorate standby switchover' without --detach, as an operator of both clusters",
                     e);
         }

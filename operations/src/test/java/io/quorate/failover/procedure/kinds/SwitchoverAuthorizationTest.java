@@ -185,6 +185,6 @@ class SwitchoverAuthorizationTest {
     @Test
     void aClusterThatCannotTellLeavesTheSwitchoverToTheCaller() {
         knowsTheCheck = false;
-        assertRefused(() -> authorize(certificate("ann")), "release 0.4");
+        assertRefused(() -> authorize(certificate("ann")), "does not confirm that the caller is its operator");
     }
 }

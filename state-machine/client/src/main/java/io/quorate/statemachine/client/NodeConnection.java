@@ -6,13 +6,12 @@ import io.quorate.statemachine.net.ConnectionProblem;
 import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.net.silence.ConnectionObserver;
 import io.quorate.statemachine.wire.ClientRequest;
+import io.quorate.statemachine.wire.OldestRelease;
 import io.quorate.statemachine.wire.RequestCodec;
 import io.quorate.statemachine.wire.ResponseCodec;
 import io.quorate.statemachine.wire.ServerResponse;
 import io.quorate.statemachine.wire.WireMessage;
 import io.quorate.wal.log.CorruptFormatException;
-import io.quorate.wal.log.Lsn;
-import io.quorate.wal.log.ReadConsistency;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -68,7 +67,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
         this.channel = channels.open(address, this);
         this.call = channel.newCall(QuorateMethods.STREAM, CallOptions.DEFAULT);
         gathered.add(new ClientRequest.Hello(
-                ClientRequest.Hello.REVISIONS, loop.binding().cluster()));
+                ClientRequest.Hello.PROTOCOL, loop.binding().cluster()));
     }
 
     /** On a slow link, a ping or its answer waits behind large messages. */
@@ -91,10 +90,6 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
 
     String address() {
         return address;
-    }
-
-    boolean knowsFences() {
-        return welcome.orElseThrow().protocol() >= ClientRequest.Hello.FENCES;
     }
 
     /** True once the node welcomed us. */
@@ -174,7 +169,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
                         appends.get(0).concern(),
                         timeoutMillis,
                         appends.stream().map(Append::record).toList(),
-                        shard.isOrdered() && welcome.orElseThrow().protocol() >= ClientRequest.Hello.REVISIONS),
+                        shard.isOrdered()),
                 appends.size(),
                 inFlight.bytes() - before);
     }
@@ -187,7 +182,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
     }
 
     void ask(ShardHandle shard, List<Query> queries, long now) {
-        boolean multiMaster = boundLife(shard).isPresent();
+        boolean multiMaster = shard.multiMasterLife().isPresent();
         int from = 0;
         while (from < queries.size()) {
             Query first = queries.get(from);
@@ -204,34 +199,20 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
         loop.counters().queriesSent.add(queries.size());
     }
 
-    /** The generation that queries name: that of a multi-master shard, unless the node is too old to serve one. */
-    private Optional<UUID> boundLife(ShardHandle shard) {
-        return shard.multiMasterLife()
-                .filter(life -> welcome.orElseThrow().protocol() >= ClientRequest.Hello.MULTI_MASTER);
-    }
-
     private void askGroup(ShardHandle shard, List<Query> queries, int timeoutMillis) {
-        Optional<UUID> life = boundLife(shard);
+        Optional<UUID> life = shard.multiMasterLife();
         long before = inFlight.bytes();
         long id = inFlight.addQueries(shard, queries);
         gather(
                 new ClientRequest.QueryGroup(
                         id,
                         shard.id(),
-                        understood(queries.get(0).consistency(life.isPresent())),
+                        queries.get(0).consistency(life.isPresent()),
                         timeoutMillis,
                         queries.stream().map(Query::bytes).toList(),
                         life),
                 queries.size(),
                 inFlight.bytes() - before);
-    }
-
-    /** An older node serves only shards whose revisions are their LSNs. */
-    private ReadConsistency understood(ReadConsistency consistency) {
-        return consistency instanceof ReadConsistency.After after
-                        && welcome.orElseThrow().protocol() < ClientRequest.Hello.REVISIONS
-                ? new ReadConsistency.Session(new Lsn(after.revision()))
-                : consistency;
     }
 
     /** Asks where a shard is, unless that question is still open. The questions of all shards that are due now share a message. */
@@ -315,9 +296,11 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
         }
     }
 
-    /** Drops the connection if the node belongs to another cluster than the client; returns whether it stays. */
+    /** Drops the connection if the node is too old, or belongs to another cluster than the client; returns whether it stays. */
     private boolean isAccepted() {
-        Optional<String> objection = welcome.flatMap(its -> loop.binding().objection(address, its.cluster()))
+        Optional<String> objection = welcome.flatMap(
+                        its -> OldestRelease.refusalOfProtocol("node " + address, its.protocol())
+                                .or(() -> loop.binding().objection(address, its.cluster())))
                 .or(loop.binding()::mix);
         objection.ifPresent(why -> {
             lose(why);

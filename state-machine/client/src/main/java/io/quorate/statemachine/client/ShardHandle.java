@@ -373,16 +373,6 @@ final class ShardHandle implements ShardClient {
                             RejectReason.TOO_LARGE,
                             "node " + send.address() + " takes records of " + max + " bytes at most"));
         }
-        if (!connection.knowsFences() && fit.stream().anyMatch(Append::isConditional)) {
-            fit = reject(
-                    send.address(),
-                    fit,
-                    Append::isConditional,
-                    new Rejected(
-                            RejectReason.INVALID,
-                            "node " + send.address() + " is too old for fenced appends and idempotency keys;"
-                                    + " upgrade all nodes, and run 'quorate shards upgrade'"));
-        }
         if (!fit.isEmpty()) {
             connection.send(this, fit, loop.now());
         }

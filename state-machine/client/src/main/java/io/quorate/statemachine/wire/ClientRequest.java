@@ -23,20 +23,8 @@ public sealed interface ClientRequest {
      * @param cluster cluster that it means; empty to take any
      */
     record Hello(int protocol, Optional<ClusterId> cluster) implements ClientRequest {
-        /** The first version that knows multi-master shards. Its new frames are sent only about such shards. */
-        public static final int MULTI_MASTER = 2;
-
-        /** The first version that knows the reject reason {@code PERMISSION_DENIED}. */
-        public static final int ACCESS_CONTROL = 3;
-
-        /** The first version in which a location names a generation. */
-        public static final int GENERATIONS = 4;
-
-        /** The first version in which a record may have a fence. */
-        public static final int FENCES = 5;
-
-        /** The first version that knows revisions, ordered appends, and the reject reason {@code WRONG_SHARD}. */
-        public static final int REVISIONS = 6;
+        /** The version that this build speaks. It is also the oldest that it accepts. */
+        public static final int PROTOCOL = 6;
 
         public Hello {
             if (protocol < 1 || protocol > 0xffff) {
@@ -54,7 +42,7 @@ public sealed interface ClientRequest {
      *     any. A record of a writer session belongs to the life in which the session was opened: ids of sessions repeat in others
      * @param timeoutMillis from arrival, above zero
      * @param records in the order in which they are to be logged; at least one
-     * @param ordered true if no record may be logged after one that is rejected; from protocol 6
+     * @param ordered true if no record may be logged after one that is rejected
      */
     record AppendGroup(
             long firstId,

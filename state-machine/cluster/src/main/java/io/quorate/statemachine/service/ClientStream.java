@@ -3,6 +3,7 @@ package io.quorate.statemachine.service;
 import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.net.memory.CallMemory;
 import io.quorate.statemachine.wire.ClientRequest;
+import io.quorate.statemachine.wire.OldestRelease;
 import io.quorate.statemachine.wire.RequestCodec;
 import io.quorate.statemachine.wire.ResponseCodec;
 import io.quorate.statemachine.wire.ServerResponse;
@@ -112,6 +113,13 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
             boolean another = requests.stream().skip(from).anyMatch(r -> r instanceof ClientRequest.Hello);
             if (!greeted && !greeting || another) {
                 close(Status.FAILED_PRECONDITION.withDescription("a stream begins with one hello"));
+                return false;
+            }
+            Optional<String> tooOld = greeting
+                    ? OldestRelease.refusalOfProtocol("this client", ((ClientRequest.Hello) requests.get(0)).protocol())
+                    : Optional.empty();
+            if (tooOld.isPresent()) {
+                close(Status.FAILED_PRECONDITION.withDescription(tooOld.get()));
                 return false;
             }
             greeted = true;

@@ -42,7 +42,6 @@ import org.slf4j.LoggerFactory;
 /** Gives the requests of one stream to the shards; every request is answered exactly once. Called by one thread at a time. */
 final class RequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
-    private static final int PROTOCOL = Hello.REVISIONS;
     /** A query keeps its room even if its client has left. A client that is still waiting asks again. */
     private static final int MAX_QUERY_MILLIS = 60_000;
 
@@ -53,14 +52,6 @@ final class RequestHandler {
     /** Why nothing of this stream can be served; empty if it can. */
     private Optional<String> wrongCluster = Optional.empty();
 
-    private boolean knowsMultiMaster;
-    private boolean knowsGenerations;
-
-    /** Read by the threads that answer. */
-    private volatile boolean knowsRevisions;
-    /** The reason for a missing role. Older clients get one that they know and do not retry. */
-    private RejectReason denied = RejectReason.INVALID;
-
     /** The shard of the previous request and its group id; both are null before the first. */
     private ShardDescriptor lastShard;
 
@@ -69,7 +60,7 @@ final class RequestHandler {
     RequestHandler(ServedShards served, ResultRoom results, Optional<CallAccess> access, Consumer<Answer> answers) {
         this.access = access;
         this.served = served;
-        this.answers = answer -> answers.accept(knowsRevisions ? answer : EarlierClients.readable(answer));
+        this.answers = answers;
         this.results = results;
     }
 
@@ -131,17 +122,11 @@ final class RequestHandler {
                 .filter(wanted -> !wanted.equals(identity.cluster()))
                 .map(wanted -> "node " + identity.self().node() + " belongs to cluster " + identity.cluster()
                         + ", the request is for cluster " + wanted);
-        knowsMultiMaster = hello.protocol() >= Hello.MULTI_MASTER;
-        knowsGenerations = hello.protocol() >= Hello.GENERATIONS;
-        knowsRevisions = hello.protocol() >= Hello.REVISIONS;
-        if (hello.protocol() >= Hello.ACCESS_CONTROL) {
-            denied = RejectReason.PERMISSION_DENIED;
-        }
         StreamLimits limits = served.limits();
         ready(
                 0,
                 new Welcome(
-                        Math.min(PROTOCOL, hello.protocol()),
+                        Hello.PROTOCOL,
                         identity.cluster(),
                         identity.self(),
                         limits.maxRequests(),
@@ -165,7 +150,7 @@ final class RequestHandler {
                 ? Optional.empty()
                 : denial(AccessRole.READER, "locating shard", locate.shard());
         if (denial.isPresent()) {
-            refuse(locate.id(), 0, denied, denial.get());
+            refuse(locate.id(), 0, RejectReason.PERMISSION_DENIED, denial.get());
             return;
         }
         if (wrongCluster.isPresent()) {
@@ -192,7 +177,6 @@ final class RequestHandler {
                 served.directory().find(locate.shard()).filter(replica -> !locator.isSuperseded(replica));
         Location location = locate(locate, shard);
         return locator.floorOf(locate.shard())
-                .filter(floor -> knowsGenerations)
                 .map(floor -> shard.map(replica -> new GenerationFloor(
                                 floor.era(), replica.descriptor().generation()))
                         .orElse(floor))
@@ -209,22 +193,15 @@ final class RequestHandler {
         if (now.leader().isEmpty()) {
             served.locator().wantLeader(locate.shard());
         }
-        // An older client would search for a leader until its deadline. Once it sends its request here, the refusal
-        // tells it why.
-        boolean tooOld = isTooOldFor(shard.get());
         return new Location(
                 locate.id(),
                 Optional.of(now.self()),
                 Optional.of(shard.get().descriptor().groupId()),
-                tooOld ? Optional.of(now.self()) : now.leader(),
+                now.leader(),
                 now.epoch(),
                 now.applied(),
                 now.peers(),
-                tooOld ? Ordering.TOTAL : shard.get().ordering());
-    }
-
-    private boolean isTooOldFor(HostedShard shard) {
-        return !knowsMultiMaster && shard.ordering() == Ordering.PER_ORIGIN;
+                shard.get().ordering());
     }
 
     /** The shard that is meant, or why it cannot be served. */
@@ -232,7 +209,7 @@ final class RequestHandler {
 
     private Target find(ShardId id, Optional<UUID> life, Optional<String> denial) {
         if (denial.isPresent()) {
-            return new Target(Optional.empty(), denied, denial.get());
+            return new Target(Optional.empty(), RejectReason.PERMISSION_DENIED, denial.get());
         }
         if (wrongCluster.isPresent()) {
             return new Target(Optional.empty(), RejectReason.WRONG_IDENTITY, wrongCluster.get());
@@ -252,12 +229,6 @@ final class RequestHandler {
                     "shard " + id + " has a new generation: it was removed and recreated,"
                             + " or recovered from a lost majority, with group " + present
                             + "; the request is for group " + life.get());
-        }
-        if (isTooOldFor(shard.get())) {
-            return new Target(
-                    Optional.empty(),
-                    RejectReason.INVALID,
-                    "shard " + id + " is multi-master, which this client does not support; upgrade the client");
         }
         return new Target(shard, RejectReason.UNAVAILABLE, "");
     }
@@ -286,13 +257,12 @@ final class RequestHandler {
             try {
                 if (shard.ordering() == Ordering.PER_ORIGIN) {
                     appendTranslated(shard, group, pending);
-                } else { // An earlier client does not say whether it is ordered.
-                    boolean prefixOnly = group.ordered() || !knowsRevisions;
+                } else {
                     shard.appendAll(
                             group.records(),
                             group.concern(),
                             Duration.ofMillis(group.timeoutMillis()),
-                            prefixOnly,
+                            group.ordered(),
                             pending);
                 }
             } catch (RuntimeException bug) {

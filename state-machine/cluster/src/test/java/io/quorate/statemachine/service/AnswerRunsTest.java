@@ -39,7 +39,7 @@ class AnswerRunsTest {
     }
 
     @Test
-    void revisionsAndOwnersCrossTheWireButNotToEarlierClients() {
+    void revisionsAndOwnersCrossTheWire() {
         Lsn lsn = new Lsn(7);
         Optional<ShardId> owner = Optional.of(new ShardId("other"));
         List<Answer> answers = List.of(
@@ -53,22 +53,15 @@ class AnswerRunsTest {
         assertThat(ResponseCodec.decode(ResponseCodec.encode(sent).joined())).isEqualTo(sent);
         assertThat(sent).extracting(ServerResponse::revisionOffset).containsExactly(100L, 0L, 100L, 100L, 0L);
         assertThat(((RejectedRun) sent.get(4)).owner()).isEqualTo(owner);
-        assertThat(AnswerRuns.fold(
-                        answers.stream().map(EarlierClients::readable).toList()))
-                .allMatch(response -> response.revisionOffset() == 0)
-                .endsWith(new RejectedRun(
-                        5, 1, RejectReason.WRONG_IDENTITY, "elsewhere", Optional.empty(), Optional.empty()));
     }
 
     @Test
-    void anEarlierClientGetsAForgottenOutcomeAsAPlainUnknownOne() {
+    void aForgottenOutcomeCrossesTheWire() {
         Answer forgotten = new Answer.Appended(1, 1, null, new Indeterminate("gone", true));
 
         assertThat(ResponseCodec.decode(ResponseCodec.encode(AnswerRuns.fold(List.of(forgotten)))
                         .joined()))
                 .containsExactly(new ServerResponse.IndeterminateRun(1, 1, "gone", true));
-        assertThat(AnswerRuns.fold(List.of(EarlierClients.readable(forgotten))))
-                .containsExactly(new ServerResponse.IndeterminateRun(1, 1, "gone", false));
     }
 
     @Test

@@ -228,7 +228,9 @@ class PortLimitsTest {
     }
 
     private Call neverReadingPongs() {
-        Call call = stream().send(RequestCodec.encode(List.of(new ClientRequest.Hello(1, Optional.empty()))));
+        Call call = stream()
+                .send(RequestCodec.encode(
+                        List.of(new ClientRequest.Hello(ClientRequest.Hello.PROTOCOL, Optional.empty()))));
         WireMessage pings =
                 RequestCodec.encode(Collections.nCopies(RequestCodec.MAX_REQUESTS, new ClientRequest.Ping(1)));
         return call.send(pings).send(pings);

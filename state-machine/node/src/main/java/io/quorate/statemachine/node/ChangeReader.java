@@ -101,11 +101,6 @@ public final class ChangeReader {
                                             + "; watch without a position, and read the state again. A slot keeps changes until they are confirmed",
                                     e));
                 case UNKNOWN_SHARD -> throw new AdminException(AdminError.NOT_LEADER, e.getMessage(), e);
-                case UNKNOWN_OPERATION ->
-                    throw new AdminException(
-                            AdminError.UNSUPPORTED,
-                            "the leader of shard " + shard.shard() + " is too old to be watched; upgrade all nodes",
-                            e);
                 default -> throw e;
             };
         }

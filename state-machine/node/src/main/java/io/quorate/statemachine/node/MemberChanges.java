@@ -172,7 +172,6 @@ final class MemberChanges {
     ShardMembers add(MemberCondition condition, String address, Role role) {
         long deadline = calls.deadline();
         ShardDescriptor shard = descriptorOf(calls.awaitLeaderOrMaster(condition.shard(), deadline));
-        new EngineChecks(calls).checkKnowsEngines(shard, address);
         Peer peer = introduce(address, deadline).withRole(role);
         if (shard.consensus().isMultiMaster()) {
             new RosterChanges(calls, shard, condition, progress).add(peer);
@@ -453,19 +452,10 @@ final class MemberChanges {
             return;
         }
         DeclaredVoters.Vacancy vacancy = new DeclaredVoters.Vacancy(leaving, successor, role.get());
-        try {
-            calls.onMetadata(
-                    ShardOps.VACATE,
-                    new ShardOps.Vacate(
-                            members.shard().value(),
-                            members.generation(),
-                            DeclaredVoters.among(members.peers()),
-                            vacancy));
-        } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) { // A metadata leader of release 0.3 keeps no places.
-                throw e;
-            }
-        }
+        calls.onMetadata(
+                ShardOps.VACATE,
+                new ShardOps.Vacate(
+                        members.shard().value(), members.generation(), DeclaredVoters.among(members.peers()), vacancy));
     }
 
     /**

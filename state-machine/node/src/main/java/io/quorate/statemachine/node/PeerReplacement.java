@@ -1,6 +1,5 @@
 package io.quorate.statemachine.node;
 
-import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
 import io.quorate.statemachine.cluster.admin.RemainingVoters;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -55,7 +54,6 @@ final class PeerReplacement {
     ShardMembers by(String address) {
         ShardDescriptor descriptor =
                 calls.awaitLeaderOrMaster(shard, calls.deadline()).descriptor().orElseThrow();
-        new EngineChecks(calls).checkKnowsEngines(descriptor, address);
         Peer newcomer = changes.introduce(address, calls.deadline());
         if (descriptor.consensus().isMultiMaster()) {
             return new RosterChanges(calls, descriptor, condition, progress).replace(old, newcomer);

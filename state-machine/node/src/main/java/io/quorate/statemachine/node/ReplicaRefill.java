@@ -121,7 +121,7 @@ final class ReplicaRefill {
         if (!sound.contains(calls.awaitLeader(name, calls.deadline()).node())) {
             changes.transferLeadership(name, sound.get(0));
         }
-        // A leader of an older release could remove this replica, but not readmit it.
+        // The leader must be able to readmit this replica before it removes it.
         calls.onLeader(
                 name, RepairOps.FLOOR, new RepairOps.Readmission(shard, self.id(), Optional.empty()), calls.deadline());
         if (selfAmong(shard.peers()).isEmpty()) {

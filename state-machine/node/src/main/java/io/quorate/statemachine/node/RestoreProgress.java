@@ -23,9 +23,8 @@ import java.util.stream.LongStream;
 
 /** Tells the metadata that a shard is being restored from an archive, a snapshot or files, so that the status reports it. Blocking. */
 public final class RestoreProgress {
-    /** The leader runs release 0.3, the caller may manage only some shards, or the restore of a backup has its own mark on the shard. */
-    private static final Set<AdminError> UNMARKED =
-            Set.of(AdminError.UNKNOWN_OPERATION, AdminError.PERMISSION_DENIED, AdminError.EXISTS);
+    /** The caller may manage only some shards, or the restore of a backup has its own mark on the shard. */
+    private static final Set<AdminError> UNMARKED = Set.of(AdminError.PERMISSION_DENIED, AdminError.EXISTS);
 
     private RestoreProgress() {}
 
@@ -80,36 +79,15 @@ public final class RestoreProgress {
         }
     }
 
-    /**
-     * Gives up the unfinished restore of a shard, from a backup or any other source, as {@link BackupOps#ABANDON} does.
-     *
-     * @throws AdminException {@code UNSUPPORTED} if the metadata leader runs release 0.5 or earlier
-     */
+    /** Gives up the unfinished restore of a shard, from a backup or any other source, as {@link BackupOps#ABANDON} does. */
     public static BackupOps.Abandoned abort(ClusterAdmin admin, ShardId shard) {
         separateCopies(admin.calls(), shard);
-        try {
-            return admin.calls().onMetadata(BackupOps.ABANDON, new BackupOps.Abandon(shard));
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-            throw new AdminException(
-                    AdminError.UNSUPPORTED,
-                    "the metadata leader runs release 0.5 or earlier; upgrade it, or remove the shards of the restore",
-                    e);
-        }
+        return admin.calls().onMetadata(BackupOps.ABANDON, new BackupOps.Abandon(shard));
     }
 
     /** Stores what a restore has left out of a shard. An empty note ends the finding. */
     public static void note(ClusterAdmin admin, BackupOps.Omissions omissions) {
-        try {
-            admin.calls().onMetadata(BackupOps.OMIT, omissions);
-        } catch (AdminException e) {
-            // Release 0.6 neither stores nor reports them.
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-        }
+        admin.calls().onMetadata(BackupOps.OMIT, omissions);
     }
 
     /** An operator promotes a kept shard as any standby. That must not make a copy the successor of its original. */

@@ -16,9 +16,8 @@ import java.util.Set;
 
 /** Makes a shard that is restored from an archive or a snapshot a side of its original's family, or an independent copy. It may be repeated. Blocking. */
 record RestoredLineage(ClusterCalls calls, Archive archive, ShardDescriptor shard) {
-    /** The leader runs an earlier release, the caller may manage only some shards, or the leader cannot read the family. */
-    private static final Set<AdminError> REFUSALS =
-            Set.of(AdminError.UNKNOWN_OPERATION, AdminError.PERMISSION_DENIED, AdminError.INVALID);
+    /** The caller may manage only some shards, or the leader cannot read the family. */
+    private static final Set<AdminError> REFUSALS = Set.of(AdminError.PERMISSION_DENIED, AdminError.INVALID);
 
     private static final String CHECK =
             "; check that neither the original nor a standby of it takes writes before you move its clients";

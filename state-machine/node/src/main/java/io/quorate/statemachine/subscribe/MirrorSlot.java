@@ -40,18 +40,11 @@ public record MirrorSlot(ShardId shard, String name, boolean isNew) {
                 .findAny();
     }
 
-    /** Returns whether a reader has ever confirmed an entry. Release 0.5 cannot tell, and 0.6 tells only operators; both count as no. */
+    /** Returns whether a reader has ever confirmed an entry. */
     boolean isUsed(ClusterAdmin source) {
-        try {
-            return NodeModules.calls(source)
-                    .onLeader(LogOps.SLOT_USE, new LogOps.OfSlot(shard, name))
-                    .confirmed();
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION && e.kind() != AdminError.PERMISSION_DENIED) {
-                throw e;
-            }
-            return false;
-        }
+        return NodeModules.calls(source)
+                .onLeader(LogOps.SLOT_USE, new LogOps.OfSlot(shard, name))
+                .confirmed();
     }
 
     /** Confirms the slot's own position, which releases nothing and makes it {@link #isUsed}. */

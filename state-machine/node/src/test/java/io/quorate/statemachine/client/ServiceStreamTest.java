@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 /** The serving side, seen by clients that do what a good one would not. */
 @Timeout(60)
 class ServiceStreamTest {
-    private static final Hello HELLO = new Hello(1, Optional.empty());
+    private static final Hello HELLO = new Hello(Hello.PROTOCOL, Optional.empty());
     private static final LogRecord RECORD = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("command"));
 
     private static AppendGroup appends(long firstId, int count) {
@@ -78,9 +78,8 @@ class ServiceStreamTest {
     }
 
     @Test
-    void markedAppendsAndAllThoseOfAnEarlierClientAreTakenAsOrdered() {
+    void onlyMarkedAppendsAreTakenAsOrdered() {
         try (TestCluster cluster = TestCluster.of(1);
-                RawStream earlier = new RawStream(cluster.nodes.get(0).address());
                 RawStream current = new RawStream(cluster.nodes.get(0).address())) {
             AppendGroup marked = new AppendGroup(
                     3,
@@ -90,10 +89,24 @@ class ServiceStreamTest {
                     10_000,
                     Collections.nCopies(4, RECORD),
                     true);
-            earlier.read(10).send(new Hello(Hello.FENCES, Optional.empty()), appends(1, 1));
-            current.read(10).send(new Hello(Hello.REVISIONS, Optional.empty()), appends(1, 2), marked);
-            await().until(() -> cluster.log.applied().size() == 7);
-            assertThat(cluster.shards.get(0).prefixRecords).hasValue(1 + 4);
+            current.read(10).send(HELLO, appends(1, 2), marked);
+            await().until(() -> cluster.log.applied().size() == 6);
+            assertThat(cluster.shards.get(0).prefixRecords).hasValue(4);
+        }
+    }
+
+    @Test
+    void aClientBeforeReleaseEightIsRefusedByNameAndOneOfThatReleaseIsServed() {
+        try (TestCluster cluster = TestCluster.of(1);
+                RawStream earlier = new RawStream(cluster.nodes.get(0).address());
+                RawStream eight = new RawStream(cluster.nodes.get(0).address())) {
+            earlier.read(10).send(new Hello(5, Optional.empty()), appends(1, 2));
+            isClosed(
+                    earlier, Status.Code.FAILED_PRECONDITION, "this client runs a release before Quorate 0.8; upgrade");
+
+            eight.read(10).send(new Hello(6, Optional.empty()), appends(1, 1));
+            await().until(() -> responses(eight, CommittedRun.class).size() == 1);
+            assertThat(cluster.log.applied()).hasSize(1);
         }
     }
 
@@ -151,7 +164,7 @@ class ServiceStreamTest {
                     .containsExactly(RejectReason.UNKNOWN_SHARD, RejectReason.UNKNOWN_SHARD);
             assertThat(cluster.log.applied()).hasSize(1);
             ClusterId other = ClusterId.parse("00000000-0000-0000-0000-00000000dead");
-            foreign.read(10).send(new Hello(1, Optional.of(other)), appends(1, 3));
+            foreign.read(10).send(new Hello(Hello.PROTOCOL, Optional.of(other)), appends(1, 3));
             await().until(() -> refused(foreign) == 3);
             assertThat(responses(foreign, RejectedRun.class))
                     .allSatisfy(run -> assertThat(run.reason()).isEqualTo(RejectReason.WRONG_IDENTITY));

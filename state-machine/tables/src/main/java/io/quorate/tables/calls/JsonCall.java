@@ -95,12 +95,10 @@ public final class JsonCall {
         return json(committed.result().value());
     }
 
-    /** Sends a query to one shard, and returns the encoded result. A node of 0.7 rejects the shapes, and is asked again without them. */
+    /** Sends a query to one shard, and returns the encoded result. */
     public CompletableFuture<Bytes> query(ShardClient shard, ReadConsistency consistency, ReadPreference preference) {
         Bytes shaped = new ShapedQuery(prepared.shapes(), prepared.request()).encode();
-        return resultOf(TableService.ifRejected(
-                shard.query(shaped, consistency, preference, timeLeft()),
-                rejected -> shard.query(prepared.request(), consistency, preference, timeLeft())));
+        return resultOf(shard.query(shaped, consistency, preference, timeLeft()));
     }
 
     /** Has a replica join the encoded results of all shards. */

@@ -47,15 +47,11 @@ public final class MessageAdmin {
         this.catalog = catalog;
     }
 
-    /** Returns empty if no shard uses messages, or a leader runs release 0.7. */
+    /** Returns empty if no shard uses messages. */
     public Optional<Summary> summary(Instant now) {
-        Collection<MessageCounts> all;
-        try {
-            all = shards.queryAll(new Messages.Count().encode(), Messages.Count.ANSWER::decode, Map.of())
-                    .values();
-        } catch (IllegalArgumentException unknownQuery) {
-            return Optional.empty();
-        }
+        Collection<MessageCounts> all = shards.queryAll(
+                        new Messages.Count().encode(), Messages.Count.ANSWER::decode, Map.of())
+                .values();
         return Optional.of(new Summary(
                         all.stream().mapToLong(MessageCounts::pending).sum(),
                         all.stream()
@@ -83,14 +79,8 @@ public final class MessageAdmin {
     }
 
     private Collection<RawPage> pagesAfter(Optional<Bytes> after) {
-        try {
-            return shards.queryAll(new Messages.ReadRefused(after).encode(), RawPage.CODEC::decode, Map.of())
-                    .values();
-        } catch (IllegalArgumentException unknownQuery) {
-            throw new CallException(
-                    CallException.Reason.OLD_RELEASE,
-                    "a leader knows no messages; upgrade all its nodes to Quorate 0.8");
-        }
+        return shards.queryAll(new Messages.ReadRefused(after).encode(), RawPage.CODEC::decode, Map.of())
+                .values();
     }
 
     private Refused describe(RawRow row) {

@@ -99,24 +99,11 @@ public final class TableService {
         return ifRejected(
                 shard.query(query, ReadConsistency.EVENTUAL, preference)
                         .thenApply(answer -> answers.decode(answer.value())),
-                rejection -> explain(shard, rejection));
-    }
-
-    /** Only a table application has a catalog, and only one of 0.7 has that and rejects a {@link CallQuery}. */
-    private static <T> CompletableFuture<T> explain(ShardClient shard, IllegalArgumentException rejection) {
-        return ifRejected(
-                catalog(shard).thenApply(catalog -> {
-                    throw new CallException(
-                            Reason.OLD_RELEASE,
-                            "a replica of shard " + shard.id() + " takes no calls as JSON; upgrade all its nodes to"
-                                    + " Quorate 0.8, and use a TableClient until then (it answered: "
-                                    + rejection.getMessage() + ")");
-                }),
-                none -> CompletableFuture.failedFuture(new CallException(
+                rejection -> CompletableFuture.failedFuture(new CallException(
                         Reason.NO_TABLES,
                         "the application of shard " + shard.id()
                                 + " is no TableApplication, so its requests have no JSON form (it answered: "
-                                + none.getMessage() + ")")));
+                                + rejection.getMessage() + ")")));
     }
 
     static CompletableFuture<Catalog> catalog(ShardClient shard) {

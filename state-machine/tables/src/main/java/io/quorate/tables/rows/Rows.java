@@ -76,15 +76,11 @@ public final class Rows {
                 .toList();
     }
 
-    /** Asks the shards for their backlogs. It returns none while a leader runs release 0.7, which cannot count them. */
+    /** Asks the shards for their backlogs. */
     public List<OutboxSummary> outboxes(Instant now) {
-        Collection<Reserved.Pending> answers;
-        try {
-            answers = shards.queryAll(new Reserved.CountEvents().encode(), Reserved.Pending.CODEC::decode, Map.of())
-                    .values();
-        } catch (IllegalArgumentException unknownQuery) {
-            return List.of();
-        }
+        Collection<Reserved.Pending> answers = shards.queryAll(
+                        new Reserved.CountEvents().encode(), Reserved.Pending.CODEC::decode, Map.of())
+                .values();
         return catalog.outboxes().stream()
                 .map(outbox -> OutboxSummary.of(
                         outbox.name(),

@@ -48,23 +48,6 @@ public final class EngineChecks {
         }
     }
 
-    /**
-     * Refuses a node whose build knows no engines, before it is made part of the cluster. Other nodes can give a full answer only
-     * afterwards, so any other failure is left to the steps that follow.
-     */
-    public void checkKnowsEngines(ShardDescriptor shard, String address) {
-        if (isRaft(shard)) {
-            return;
-        }
-        try {
-            calls.call(address, ShardOps.CHECK_ENGINE, shard);
-        } catch (AdminException e) {
-            if (e.kind() == AdminError.UNKNOWN_OPERATION) {
-                throw tooOld("the node at " + address, shard, e);
-            }
-        }
-    }
-
     private void ask(Peer member, ShardDescriptor shard, long deadline) {
         if (isRaft(shard)) {
             askForApplication(member, shard);
@@ -74,15 +57,12 @@ public final class EngineChecks {
         try {
             calls.eventually(deadline, node, () -> calls.call(member, ShardOps.CHECK_ENGINE, shard));
         } catch (AdminException e) {
-            if (e.kind() == AdminError.UNKNOWN_OPERATION) {
-                throw tooOld(node, shard, e);
-            }
             String verb = e.kind() == AdminError.REFUSED ? " cannot run" : " does not answer whether it can run";
             throw new AdminException(e.error(), node + verb + describe(shard) + ": " + e.getMessage(), e);
         }
     }
 
-    /** A Raft shard may be created while a member is down or runs an earlier build, so only a refusal counts. */
+    /** A Raft shard may be created while a member is down, so only a refusal counts. */
     private void askForApplication(Peer member, ShardDescriptor shard) {
         if (isBuiltIn(shard.application())) {
             return;
@@ -101,13 +81,6 @@ public final class EngineChecks {
 
     static boolean isBuiltIn(String application) {
         return ApplicationCatalog.builtIn().names().contains(application);
-    }
-
-    private static AdminException tooOld(String node, ShardDescriptor shard, AdminException cause) {
-        return new AdminException(
-                AdminError.REFUSED,
-                node + " cannot run" + describe(shard) + ": its build has only Raft; upgrade it",
-                cause);
     }
 
     private static String describe(ShardDescriptor shard) {

@@ -102,7 +102,7 @@ public final class ShardCreation {
         Consensus consensus = arguments.engine();
         if (consensus.equals(Consensus.RAFT)) {
             boolean custom = !EngineChecks.isBuiltIn(arguments.application());
-            return custom && supportsDryRun(deadline) ? dryRun(arguments, deadline) : Optional.empty();
+            return custom ? dryRun(arguments, deadline) : Optional.empty();
         }
         // A leader of an earlier build would ignore both the engine and the dry run. None can lead at the required
         // level.
@@ -118,12 +118,6 @@ public final class ShardCreation {
             return leader;
         });
         return dryRun(arguments, deadline);
-    }
-
-    private boolean supportsDryRun(long deadline) {
-        ReplicaStatus leader = calls.eventually(
-                deadline, "the cluster's feature level", () -> calls.locateLeader(MetadataShard.ID, List.of()));
-        return leader.versions().orElseThrow().featureLevel() >= VersionSupport.ENGINES;
     }
 
     private Optional<ShardDescriptor> dryRun(ShardOps.Create arguments, long deadline) {

@@ -24,6 +24,7 @@ import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.LocalPort;
+import io.quorate.statemachine.wire.OldestRelease;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -176,11 +177,26 @@ public final class ClusterCalls implements AutoCloseable {
             if (AdminProtocol.FOR_ANY_CLUSTER.contains(operation.name())) {
                 binding.checked(address, AdminBinding.clusterIn(answer), answer);
             }
-            return AdminJson.read(answer, operation.reply());
+            return supported(address, AdminJson.read(answer, operation.reply()));
         } catch (AdminException e) {
             changed = changed || change && e.kind().mayHaveChanged();
             throw e;
         }
+    }
+
+    /** Returns a reply, unless it is the greeting or status of a node that {@link OldestRelease} refuses. */
+    private static <R> R supported(String address, R reply) {
+        Optional<VersionRange> levels = Optional.empty();
+        if (reply instanceof NodeOps.Hello hello) {
+            levels = Optional.of(hello.featureLevels());
+        } else if (reply instanceof NodeStatus status) {
+            levels = status.featureLevels();
+        }
+        Optional<String> refusal = levels.flatMap(its -> OldestRelease.refusalOfNode(address, its));
+        if (refusal.isPresent()) {
+            throw new AdminException(AdminError.UNSUPPORTED, refusal.get());
+        }
+        return reply;
     }
 
     /** Calls a member's node. If another node has its address, the call fails as {@code UNREACHABLE}. */
@@ -194,7 +210,7 @@ public final class ClusterCalls implements AutoCloseable {
         return call(peer, operation, request, timeout);
     }
 
-    /** Calls a node that no walk has just found. It is greeted first, because older nodes do not check a call's cluster. */
+    /** Calls a node that no walk has just found. It is greeted first, which checks its cluster and its release. */
     public <Q, R> R callChecked(String address, AdminOperation<Q, R> operation, Q request, Duration timeout) {
         greet(address, timeout);
         return call(address, operation, request, timeout);
@@ -270,7 +286,8 @@ public final class ClusterCalls implements AutoCloseable {
                 address + wanted.shard(),
                 address,
                 step,
-                timeout -> askAsync(() -> client.call(address, StatusRequest.STATUS, wanted, timeout)));
+                timeout -> askAsync(
+                        () -> supported(address, client.call(address, StatusRequest.STATUS, wanted, timeout))));
     }
 
     private List<String> starts() {

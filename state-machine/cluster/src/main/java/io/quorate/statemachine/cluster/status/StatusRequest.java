@@ -10,8 +10,8 @@ import java.util.Optional;
  *
  * @param shard limits the reply to this shard and the metadata shard, and to the addresses of further nodes
  * @param brief asks for the form for callers that poll. It has no descriptors, but the leaders' slots, and the metadata if that is newer
- *     than this revision. Nodes of 0.1 answer with the full form
- * @param readsSeverity whether the caller reads the severity of a finding, which one of release 0.5 or earlier does not
+ *     than this revision
+ * @param readsSeverity asks a node of release 0.8 for its findings as they are; later releases ignore it
  */
 public record StatusRequest(
         Optional<ShardId> shard,

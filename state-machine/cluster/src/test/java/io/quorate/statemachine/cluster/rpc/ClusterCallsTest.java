@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminService;
 import io.quorate.topology.ClusterId;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.Test;
@@ -31,7 +34,7 @@ class ClusterCallsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final LogOps.Of META = new LogOps.Of(ShardId.METADATA);
     private static final String HELLO =
-            "{'featureLevels':{'oldest':1,'newest':1},'node':'n1','peer':'n1.0000000000000001','address':'n1:1'}";
+            "{'featureLevels':{'oldest':1,'newest':12},'node':'n1','peer':'n1.0000000000000001','address':'n1:1'}";
 
     /** A command that may have changed something ends as indeterminate, and {@code log tail --follow} does not retry then. */
     @Test
@@ -50,6 +53,37 @@ class ClusterCallsTest {
                         .hasMessageContaining("not applied yet");
                 assertThat(calls.mayHaveChanged()).as(operation.name()).isEqualTo(operation == ShardOps.OPEN);
             }
+        } finally {
+            server.shutdownNow();
+        }
+    }
+
+    /** The newest feature level of release 0.7 is 11, and that of 0.8 is 12. */
+    @Test
+    void aNodeBeforeReleaseEightIsRefusedByNameAndOneOfThatReleasePasses() throws IOException {
+        AtomicReference<String> reply = new AtomicReference<>(HELLO.replace("12", "11"));
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .addService(new AdminService((operation, json, principal) ->
+                        CompletableFuture.completedFuture(Bytes.utf8(reply.get().replace('\'', '"')))))
+                .build()
+                .start();
+        String address = "127.0.0.1:" + server.getPort();
+        String refusal = "the node at " + address + " runs a release before Quorate 0.8; upgrade";
+        try (ClusterCalls calls = new ClusterCalls(List.of(address), Optional.empty(), TIMEOUT, TIMEOUT, line -> {})) {
+            assertThatThrownBy(() -> calls.call(address, NodeOps.HELLO, AdminOperation.EMPTY))
+                    .hasMessageContaining(refusal);
+            assertThatThrownBy(() -> calls.locateLeader(ShardId.METADATA, List.of()))
+                    .hasMessageContaining(refusal);
+
+            reply.set(HELLO);
+            assertThat(calls.call(address, NodeOps.HELLO, AdminOperation.EMPTY)
+                            .node()
+                            .value())
+                    .isEqualTo("n1");
+            assertThat(calls.call(address, StatusRequest.STATUS, StatusRequest.ALL)
+                            .node()
+                            .value())
+                    .isEqualTo("n1");
         } finally {
             server.shutdownNow();
         }

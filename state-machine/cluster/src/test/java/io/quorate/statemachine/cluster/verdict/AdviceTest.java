@@ -131,17 +131,4 @@ class AdviceTest {
         assertThat(sent.severity()).isEqualTo("notice");
         assertThat(ClusterFinding.from(sent)).isEqualTo(notice);
     }
-
-    @Test
-    void aCallerOfAnEarlierReleaseGetsOnlyCodesThatItKnows() {
-        assertThat(EarlierCallers.report(ofShards(Code.NO_ROOM_FOR_COPY, 1).get(0)))
-                .isEmpty();
-        assertThat(EarlierCallers.report(ofShards(Code.TIME_AHEAD, 1).get(0)))
-                .map(ReportedFinding::code)
-                .contains("time_ahead");
-        ReportedFinding warning =
-                EarlierCallers.report(ofShards(Code.STORE_STALLED, 1).get(0)).orElseThrow();
-        assertThat(warning.code()).isEqualTo("stale_state");
-        assertThat(warning.message()).contains("s0 is ill", "store_stalled", "backgroundThreads");
-    }
 }

@@ -104,26 +104,18 @@ public final class ArchiveChecks {
                 .toList();
         List<String> warnings = new ArrayList<>();
         Optional<UUID> marker = place.startsWith("s3://") ? Optional.empty() : Optional.of(UUID.randomUUID());
-        boolean marked = false;
-        try {
-            LogOps.Probed answer = calls.call(
-                    address,
-                    LogOps.CHECK_ARCHIVE,
-                    new LogOps.Probe(place, marker.map(id -> new Marker(id, MarkerStep.LEAVE)), Optional.of(shard)),
-                    ClusterCalls.remaining(deadline));
-            if (answer.problem().isPresent()) {
-                throw new AdminException(
-                        AdminError.REFUSED,
-                        "the leader of shard " + shard + " at " + address + " cannot write an archive to " + place
-                                + ": " + answer.problem().get());
-            }
-            marked = answer.marked().orElse(false);
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-            warnings.add("the leader at " + address + " is of an older version and did not check " + place);
+        LogOps.Probed answer = calls.call(
+                address,
+                LogOps.CHECK_ARCHIVE,
+                new LogOps.Probe(place, marker.map(id -> new Marker(id, MarkerStep.LEAVE)), Optional.of(shard)),
+                ClusterCalls.remaining(deadline));
+        if (answer.problem().isPresent()) {
+            throw new AdminException(
+                    AdminError.REFUSED,
+                    "the leader of shard " + shard + " at " + address + " cannot write an archive to " + place + ": "
+                            + answer.problem().get());
         }
+        boolean marked = answer.marked().orElse(false);
         try {
             LogOps.Probe request = request(place, marked ? marker : Optional.empty(), MarkerStep.FIND);
             askFollowers(calls, shard, followers, request, warnings);

@@ -4,7 +4,6 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.statemachine.ship.StandbyShippers;
@@ -60,13 +59,10 @@ public final class ArchiveEndings {
             return calls.onLeader(shard, LogOps.COMPLETE_ARCHIVES, new LogOps.Complete(shard, waitMillis), deadline)
                     .shortfalls();
         } catch (AdminException e) {
-            String why = e.kind() == AdminError.UNKNOWN_OPERATION
-                    ? "its leader is of an earlier release, and cannot complete it"
-                    : e.getMessage();
             return archives.stream()
                     .map(slot -> "the archive at "
                             + ArchiveTarget.parse(slot.target()).place() + " may lack the entries of shard " + shard
-                            + " after " + slot.confirmed() + ": " + why)
+                            + " after " + slot.confirmed() + ": " + e.getMessage())
                     .toList();
         }
     }

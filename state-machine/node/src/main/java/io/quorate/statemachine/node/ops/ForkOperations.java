@@ -1,6 +1,5 @@
 package io.quorate.statemachine.node.ops;
 
-import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
@@ -84,29 +83,8 @@ public final class ForkOperations {
     }
 
     public static LogFork ask(ClusterCalls calls, ShardId shard) {
-        try {
-            LogOps.Fork fork = calls.onLeader(LogOps.FORK, new LogOps.Of(shard));
-            return new LogFork(fork.common(), fork.doubt(), fork.successorRemoved());
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-            return bySlots(calls, shard);
-        }
-    }
-
-    /** A leader of an earlier build cannot compare, so everything that its slots still hold is in doubt. */
-    private static LogFork bySlots(ClusterCalls calls, ShardId shard) {
-        long common = calls.awaitLeader(shard, calls.deadline())
-                .fork()
-                .orElseThrow(() -> noSuccessor(shard))
-                .value();
-        for (SlotInfo slot : SlotOperations.ask(calls, shard)) {
-            if (!slot.target().isEmpty()) {
-                common = Math.min(common, slot.confirmed());
-            }
-        }
-        return new LogFork(new Lsn(common), Optional.of("the shard's leader runs a build that does not compare logs"));
+        LogOps.Fork fork = calls.onLeader(LogOps.FORK, new LogOps.Of(shard));
+        return new LogFork(fork.common(), fork.doubt(), fork.successorRemoved());
     }
 
     private static AdminException noSuccessor(ShardId shard) {

@@ -47,18 +47,10 @@ public final class OutcomeOperations {
                 outcomes.knownFrom(), outcomes.withoutEffect().stream().sorted().toList());
     }
 
-    /** Asks the shard's leader. A leader of an earlier build knows no outcomes, but can still say whether the slot is active. */
+    /** Asks the shard's leader. */
     public static EntryOutcomes ask(ClusterCalls calls, ShardId shard, Optional<String> slot, Lsn first, Lsn last) {
-        try {
-            LogOps.Outcomes answer = calls.onLeader(LogOps.OUTCOMES, new LogOps.Range(shard, first, last, slot));
-            return new EntryOutcomes(answer.knownFrom(), Set.copyOf(answer.withoutEffect()));
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-            slot.ifPresent(name -> requireActive(SlotOperations.ask(calls, shard), shard, name));
-            return EntryOutcomes.unknownUpTo(last);
-        }
+        LogOps.Outcomes answer = calls.onLeader(LogOps.OUTCOMES, new LogOps.Range(shard, first, last, slot));
+        return new EntryOutcomes(answer.knownFrom(), Set.copyOf(answer.withoutEffect()));
     }
 
     static SlotInfo requireActive(List<SlotInfo> slots, ShardId shard, String slot) {

@@ -82,16 +82,9 @@ public final class ProtectionLapses {
                     + " and, if that is another cluster, 'quorate archive stop " + shard + "' here";
         }
 
-        /** Stores or withdraws this note, and returns whether that changed it. A leader of an earlier build keeps no notes. */
+        /** Stores or withdraws this note, and returns whether that changed it. */
         public boolean send(ClusterCalls calls) {
-            try {
-                return calls.onMetadata(NOTE, this).changed();
-            } catch (AdminException e) {
-                if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                    throw e;
-                }
-                return false;
-            }
+            return calls.onMetadata(NOTE, this).changed();
         }
     }
 

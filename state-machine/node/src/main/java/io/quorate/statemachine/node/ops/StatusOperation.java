@@ -17,7 +17,6 @@ import io.quorate.statemachine.cluster.status.ReportedFinding;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.cluster.status.TransferStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.cluster.verdict.EarlierCallers;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.service.AdminException;
@@ -80,16 +79,14 @@ final class StatusOperation {
         return () -> sources.remove(source);
     }
 
-    private List<ReportedFinding> findings(StatusRequest request, List<ReplicaStatus> replicas) {
+    private List<ReportedFinding> findings(List<ReplicaStatus> replicas) {
         Stream<ClusterFinding> room =
                 node.host().flatMap(host -> RoomFindings.of(node.identity().node(), host)).stream();
 
         return Stream.concat(
                         sources.stream().flatMap(source -> source.get().stream()),
                         Stream.concat(room, LoadFindings.of(node, replicas)))
-                .flatMap(finding -> request.readsSeverity()
-                        ? Stream.of(finding.toReport())
-                        : EarlierCallers.report(finding).stream())
+                .map(ClusterFinding::toReport)
                 .toList();
     }
 
@@ -137,7 +134,7 @@ final class StatusOperation {
                 request.brief().flatMap(brief -> usage.get()),
                 Optional.of(BuildInfo.CURRENT.release()),
                 Optional.of(BuildInfo.CURRENT.commit()),
-                all ? findings(request, replicas) : List.of());
+                all ? findings(replicas) : List.of());
     }
 
     /** Names the members of the replicas that the reply leaves out, and of the named shards that this node does not serve. */

@@ -56,7 +56,7 @@ public final class MetadataLink implements NoteOutbox.Metadata {
     }
 
     @Override
-    public NoteOutbox.Reading read() {
+    public NoteBoard read() {
         if (leader.isPresent()) {
             try {
                 return readBoard();
@@ -70,20 +70,11 @@ public final class MetadataLink implements NoteOutbox.Metadata {
         }
         ReplicaStatus found = locate();
         leader = Optional.of(new Peer(found.self(), found.address(), Role.VOTER));
-        try {
-            return readBoard();
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-            return new NoteOutbox.Reading(
-                    found.descriptor().orElseThrow().generation().value(), Optional.empty());
-        }
+        return readBoard();
     }
 
-    private NoteOutbox.Reading readBoard() {
-        NoteBoard board = call(NoteBoard.READ, AdminOperation.EMPTY);
-        return new NoteOutbox.Reading(board.generation(), Optional.of(board));
+    private NoteBoard readBoard() {
+        return call(NoteBoard.READ, AdminOperation.EMPTY);
     }
 
     private ReplicaStatus locate() {

@@ -38,7 +38,7 @@ public final class NoteOutbox implements LossRecorder {
     /** What an outbox needs of its cluster. */
     public interface Metadata extends NoteKind.Leader {
         /** Finds the leader, to which the following calls go, and reads its notes. */
-        Reading read();
+        NoteBoard read();
 
         /** Returns the newest generation of the metadata that the node knows without a call, or 0 if it serves no shards. */
         long knownGeneration();
@@ -46,9 +46,6 @@ public final class NoteOutbox implements LossRecorder {
         /** Returns whether the node has a replica of the metadata, which keeps the notes as well as a copy would. */
         boolean isReplicatedHere();
     }
-
-    /** @param board empty if the leader runs release 0.5 or earlier, which cannot list its notes */
-    public record Reading(long generation, Optional<NoteBoard> board) {}
 
     private final NodeId node;
     private final OutboxFile file;
@@ -207,13 +204,13 @@ public final class NoteOutbox implements LossRecorder {
 
     private void exchange() {
         long readMillis = clock.millis();
-        Reading reading = metadata.read();
-        long generation = reading.generation();
+        NoteBoard board = metadata.read();
+        long generation = board.generation();
         if (generation < triedGeneration || entries().stream().anyMatch(entry -> entry.storedIn() > generation)) {
             throw new AdminException(
                     AdminError.BEHIND, "the leader that answers has metadata that a recovery has replaced");
         }
-        reading.board().ifPresent(board -> copy(board, readMillis));
+        copy(board, readMillis);
         for (Entry entry : entries()) {
             // A node that serves nothing may have missed settlements, so it delivers only its own news.
             if (isOwed(entry, triedGeneration > 0 ? generation : 0) && holds(entry)) {
@@ -269,10 +266,8 @@ public final class NoteOutbox implements LossRecorder {
                 kind.delete().accept(metadata, key.substring(kind.prefix().length()));
             }
         } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) { // A leader without the operation has no such note.
-                endRoundOrLog(key, e);
-                return;
-            }
+            endRoundOrLog(key, e);
+            return;
         }
         synchronized (this) {
             withdrawals.remove(key, isCurrent);

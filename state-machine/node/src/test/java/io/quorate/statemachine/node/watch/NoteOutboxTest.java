@@ -60,17 +60,15 @@ class NoteOutboxTest {
         int readings;
         boolean reachable = true;
         boolean answers = true;
-        boolean lists = true;
         boolean replicated;
 
         @Override
-        public NoteOutbox.Reading read() {
+        public NoteBoard read() {
             readings++;
             if (!reachable) {
                 throw new AdminException(AdminError.NO_LEADER, "no leader");
             }
-            NoteBoard board = new NoteBoard(generation, List.copyOf(notes.values()), settled, nowMillis);
-            return new NoteOutbox.Reading(generation, Optional.of(board).filter(any -> lists));
+            return new NoteBoard(generation, List.copyOf(notes.values()), settled, nowMillis);
         }
 
         @Override
@@ -253,20 +251,6 @@ class NoteOutboxTest {
         outbox.flush();
         assertThat(leader.notes).containsOnlyKeys("loss/a", "loss/b");
         assertThat(outbox.undelivered(NoteKind.LOSS)).containsExactlyInAnyOrder(loss("refused"), loss("slow"));
-    }
-
-    @Test
-    void aLeaderOfAnEarlierReleaseGetsEachNoteOnceInEachGeneration() throws IOException {
-        leader.lists = false;
-        NoteOutbox outbox = start();
-        outbox.record(LOSS);
-        leader.rebuild();
-        outbox.poll();
-        assertThat(leader.notes).containsOnlyKeys("loss/s-1");
-
-        leader.notes.clear();
-        start().flush();
-        assertThat(leader.notes).isEmpty();
     }
 
     @Test

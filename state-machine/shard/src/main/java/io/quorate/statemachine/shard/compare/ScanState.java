@@ -4,7 +4,6 @@ import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.LegacyMessages;
 import io.quorate.wal.log.ReplicaProblem;
 import java.util.Optional;
 
@@ -13,7 +12,7 @@ import java.util.Optional;
  *
  * @param problem why it cannot take part; empty if it can
  * @param index how far its store is now; -1 in a shard without a total order. With a problem, it tells whether the replica
- *     was stopped for a difference, in a way that earlier releases ignore
+ *     was stopped for a difference
  * @param position identifies the pinned state: its index or its version vector; empty until it is pinned
  * @param next where the next range begins, if the digest covers a range that ends before the state does. Only then is it encoded, so a
  *     coordinator that knows no ranges never sees it
@@ -40,7 +39,7 @@ record ScanState(
 
     /** Returns whether it cannot take part because it was stopped for a difference. */
     boolean isDiverged() {
-        return index == DIVERGED || index != FAILED && LegacyMessages.kindOf(problem) == ReplicaProblem.Kind.DIVERGED;
+        return index == DIVERGED;
     }
 
     Bytes encode() {

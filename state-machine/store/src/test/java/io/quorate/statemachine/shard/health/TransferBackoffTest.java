@@ -2,7 +2,6 @@ package io.quorate.statemachine.shard.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.wal.log.LegacyMessages;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -37,9 +36,7 @@ class TransferBackoffTest {
         fail(2, true);
         assertThat(backoff.problem()).isEmpty();
         fail(1, true);
-        assertThat(backoff.problem().orElseThrow())
-                .contains("n2", "3 times", "no room")
-                .matches(text -> LegacyMessages.kindOf(text).serves(), "a warning for release 0.3, too");
+        assertThat(backoff.problem().orElseThrow()).contains("n2", "3 times", "no room");
         backoff.reset();
         assertThat(backoff.problem()).isEmpty();
         assertThat(backoff.isDue(0)).isTrue();
