@@ -19,7 +19,7 @@ class LocksTest {
     @Test
     void aLeaseRunsOutOnTimeThoughTheNodeRestarts() {
         try (ShardDriver shard = ShardDriver.of(Locks::new)) {
-            TableClient locks = TableClient.of(Locks.SCHEMA, shard::append, shard::query);
+            TableClient locks = TableClient.of(Locks.SCHEMA, shard.route());
             Lease lease = locks.call(new Acquire("printer", "ann", 60));
             assertThrows(Refusal.class, () -> locks.call(new Acquire("printer", "bob", 60)));
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the rules on a shard without a node, and lets Quorate's kit check that replicas agree. */
 class OrdersTest {
     private final ShardDriver shard = ShardDriver.of(OrdersV1::new);
-    private final TableClient orders = TableClient.of(Orders.SCHEMA, shard::append, shard::query);
+    private final TableClient orders = TableClient.of(Orders.SCHEMA, shard.route());
 
     @AfterEach
     void close() {
