@@ -6,10 +6,9 @@
  *
  * <h2>Types</h2>
  *
- * A field of a row, a request, a result or an event is a {@code String}, {@code boolean}, {@code int}, {@code long}, {@code double}, {@code
- * Bytes}, {@code UUID}, {@code Instant}, {@code Duration} or {@code BigDecimal}, an enum, a record, a sealed interface of records, or an
- * {@code Optional}, {@code List}, {@code Set} or {@code Map} of these. It is never null. Keys and indexes take no doubles, decimals,
- * collections or sealed interfaces. They sort strings by code point, enums by name, and bytes and UUIDs as unsigned.
+ * A field of a row, a request, a result or an event is a primitive, a string, bytes, a UUID, a big number, a time, an enum, a record, a sealed
+ * interface, or an optional, array, collection or map of these. It is never null. The manual's page {@code rows.md} lists the types, and {@code
+ * tables.md} those that keys and indexes refuse. Keys sort strings by code point, enums by name, and bytes and UUIDs as unsigned.
  *
  * <p>A record's constructor may validate its fields. Let it throw a {@link io.quorate.tables.Refusal}, because any other exception halts the
  * replica when a command's handler calls the constructor. It must keep accepting exactly what it once accepted: it is part of the rules that
