@@ -217,15 +217,46 @@
         </plugins>
       </build>
     </profile>
-    <!-- The Javadoc jars, which are too slow for every build: mvn -B -DskipTests -Pjavadoc package -->
+    <!-- The Javadoc jars of the stable API, which are too slow for every build: mvn -B -DskipTests -Pjavadoc package -->
     <profile>
       <id>javadoc</id>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>stable-sources</id>
+                <phase>prepare-package</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target>
+                    <exec executable="${java.home}/bin/java" failonerror="true">
+                      <arg value="-XX:TieredStopAtLevel=1"/>
+                      <arg file="${maven.multiModuleProjectDirectory}/config/javadoc/StableSources.java"/>
+                      <arg file="${project.build.sourceDirectory}"/>
+                      <arg file="${project.build.directory}/stable-sources"/>
+                      <arg file="${project.build.directory}/reports/apidocs"/>
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
+              <sourcepath>${project.build.directory}/stable-sources</sourcepath>
+              <outputDirectory>${project.build.directory}/reports</outputDirectory>
+              <!-- The module's internal types come from its jar, on the class path. -->
+              <legacyMode>true</legacyMode>
+              <additionalDependencies>
+                <additionalDependency>
+                  <groupId>${project.groupId}</groupId><artifactId>${project.artifactId}</artifactId><version>${project.version}</version>
+                </additionalDependency>
+              </additionalDependencies>
               <doclint>all,-missing</doclint>
               <overview>${maven.multiModuleProjectDirectory}/config/javadoc/overview.html</overview>
               <quiet>true</quiet>
@@ -387,6 +418,7 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.3.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.11.3</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that follow the manual of the last release still compile and link. {@link ApiSignatures} wrote the baseline. */
 class ApiCompatibilityTest {
-    private static final Path BASELINE = Path.of("src/test/api/491cf1a4.jar");
+    static final Path BASELINE = Path.of("src/test/api/491cf1a4.jar");
     private static final String BYTES = "io.quorate.wal.log.Bytes";
     private static final String APPLICATION = "io.quorate.statemachine.app.Application";
     private static final String TABLE_CLIENT = "io.quorate.tables.TableClient";
@@ -67,7 +67,7 @@ class ApiCompatibilityTest {
         Map<String, ClassFile> classes = currentClasses();
         ManualNames manual = ManualNames.of("TableClient.of(schema, router).call(request)");
 
-        assertThat(ApiSignatures.stableApi(classes, ApiMarks.read(Path.of("..")), manual))
+        assertThat(ApiSignatures.stableApi(classes, manual))
                 .extracting(ClassFile::getName)
                 .contains(TABLE_CLIENT, "io.quorate.tables.Request")
                 .doesNotContain("io.quorate.tables.Outbox", "io.quorate.statemachine.node.QuorateNode");
@@ -83,13 +83,15 @@ class ApiCompatibilityTest {
         type.addMethod(method);
     }
 
-    /** Returns this build's version of each baseline class that still exists. */
+    /** Returns this build's version of each baseline class that still exists. To mark a promised member internal is to remove it. */
     private static Map<String, ClassFile> currentClasses() throws IOException {
         Map<String, ClassFile> classes = new TreeMap<>();
         for (String name : ApiSignatures.classNames(BASELINE)) {
             try (InputStream in = ClassLoader.getSystemResourceAsStream(ApiSignatures.entryName(name))) {
                 if (in != null) {
-                    classes.put(name, ApiSignatures.parse(in));
+                    ClassFile type = ApiSignatures.parse(in);
+                    ApiSignatures.removeInternalMembers(type);
+                    classes.put(name, type);
                 }
             }
         }
@@ -142,7 +144,15 @@ class ApiCompatibilityTest {
                 .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
                 .filter(change -> !isDefaultMethod(element, change.getType()))
                 .filter(change -> !wasNotExtendable(element, change.getType()))
+                .filter(change -> !isImplemented(element, change.getType()))
                 .forEach(change -> breaks.add(name + ": " + change.getType()));
+    }
+
+    /** A concrete class implements all of its interfaces, although the comparison does not see the internal methods that do so. */
+    private static boolean isImplemented(JApiCompatibility element, JApiCompatibilityChangeType change) {
+        return change == JApiCompatibilityChangeType.METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE
+                && element instanceof JApiClass type
+                && (type.getNewClass().orElseThrow().getModifiers() & AccessFlag.ABSTRACT) == 0;
     }
 
     /** japicmp takes a class for extendable if the baseline has none of its constructors. */

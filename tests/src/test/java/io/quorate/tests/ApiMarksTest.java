@@ -6,129 +6,97 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.junit.ArchTest;
-import io.quorate.tests.ApiMarks.Mark;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Every package says whether it is stable, and what is stable can be used without what is not. */
+/** The types marked {@link Stable} are those that the manual shows or needs, and they can be used without any others. */
 class ApiMarksTest {
     // ArchitectureTest runs the @ArchTest methods, because importing all classes is slow.
 
-    /** The marks are read on first use, because Maven discovers the tests in another working directory. */
-    private static final class Sources {
-        static final ApiMarks MARKS = ApiMarks.read(Path.of(".."));
+    private static final int MAX_STABLE_TYPES = 200;
+    private static final Path ROOT = Path.of("..");
 
-        static String overview() {
-            try {
-                return Files.readString(Path.of("../config/javadoc/overview.html"));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-    }
-
-    /** What stable types show although it is not stable, by the beginning of the finding, and why they may. */
-    private static final Map<String, String> REASONS = Map.ofEntries(
-            Map.entry("io.quorate.server.QuorateMetrics shows io.micrometer.", "it is a binder of Micrometer"),
-            Map.entry(
-                    "io.quorate.tests.junit.QuorateCluster shows org.junit.jupiter.api.extension.",
-                    "it is an extension of JUnit"),
-            Map.entry(
-                    "io.quorate.wal.merge.Dot shows io.quorate.wal.codec.",
-                    "the engine's formats embed it; users only compare it and pass it on"),
-            Map.entry(
-                    "io.quorate.wal.merge.Origin shows io.quorate.wal.codec.",
-                    "the engine's formats embed it; users only compare it and pass it on"),
-            Map.entry(
-                    "io.quorate.wal.merge.VersionVector shows io.quorate.wal.codec.",
-                    "the engine's formats embed it; users only compare it and pass it on"),
-            Map.entry(
-                    "io.quorate.statemachine.raft.QuorateStateMachine shows org.apache.ratis.",
-                    "it is a state machine of Ratis, for those who run Ratis themselves"),
-            Map.entry(
-                    "io.quorate.statemachine.raft.QuorateStateMachine shows io.quorate.statemachine.raft.RatisStateMachineAdapter",
-                    "its superclass, which is not visible: Ratis' methods are inherited from it"),
-            Map.entry(
-                    "io.quorate.statemachine.raft.QuorateStateMachine$Answer shows org.apache.ratis.protocol.Message",
-                    "decodes what Ratis' own client gets"),
-            Map.entry(
-                    "io.quorate.statemachine.raft.sync.RaftSync shows ",
-                    "who runs Ratis themselves only hands it on to their state machines; the rest is for the shard host and for tests"),
-            Map.entry(
-                    "io.quorate.statemachine.raft.RatisShardHost shows org.apache.ratis.grpc.server.GrpcServices$Customizer",
-                    "mounts further services on the port: said to be unstable there"),
-            Map.entry(
-                    "io.quorate.statemachine.raft.RatisShardHost shows io.quorate.statemachine.raft.",
-                    "holding and settling entries is the node's own, which carries it out; marked internal there"),
-            Map.entry(
-                    "io.quorate.statemachine.raft.RatisShardHost shows io.quorate.statemachine.shard.lifecycle.ShardHost",
-                    "the node's own operations use the host behind the facade; marked unstable there"),
-            Map.entry(
-                    "io.quorate.statemachine.metrics.RatisMetricsBridge shows org.apache.ratis.",
-                    "implements Ratis' metrics, found by Ratis itself"),
-            Map.entry(
-                    "io.quorate.statemachine.client.ClientConfig shows org.apache.ratis.grpc.GrpcTlsConfig",
-                    "certificates as the transport takes them, from files or from key managers; there is one transport"),
-            Map.entry(
-                    "io.quorate.statemachine.client.ReadPreference shows io.quorate.statemachine.client.core.ReplicaChoice",
-                    "how it chooses is called by the client's core, not by users"),
-            Map.entry(
-                    "io.quorate.statemachine.node.ClusterAdmin shows com.fasterxml.jackson.databind.JsonNode",
-                    "operators' answers are JSON documents, whose fields are stable"),
-            Map.entry(
-                    "io.quorate.statemachine.node.ClusterLook shows com.fasterxml.jackson.databind.JsonNode",
-                    "operators' answers are JSON documents, whose fields are stable"),
-            Map.entry(
-                    "io.quorate.statemachine.cluster.status.NodeStatus shows io.quorate.statemachine.",
-                    "two parts of the reply are for the product's own commands; marked internal there"),
-            Map.entry(
-                    "io.quorate.statemachine.host.HostedShard shows io.quorate.statemachine.host.ShardApplication",
-                    "the node's own modules and findings ask it; marked internal there"),
-            Map.entry(
-                    "io.quorate.statemachine.host.HostedShard shows io.quorate.statemachine.host.ShardShipping",
-                    "standbys and archives are the node's own, which sends to them; marked internal there"),
-            Map.entry(
-                    "io.quorate.statemachine.node.NodeBuilder shows io.quorate.statemachine.ship.ShippingConfig",
-                    "it sets every setting of a node"),
-            Map.entry(
-                    "io.quorate.statemachine.node.QuorateNode shows io.quorate.statemachine.service.ShipService",
-                    "for the HTTP server of the same process"));
+    /** What stable types show although it is not stable, as a pattern over simple names of our own types, and why they may. */
+    private static final Map<String, String> REASONS = Map.of(
+            "QuorateMetrics shows io.micrometer.*", "it is a binder of Micrometer",
+            "QuorateCluster shows org.junit.jupiter.api.extension.*", "it is an extension of JUnit",
+            "(QuorateStateMachine|Answer) shows org.apache.ratis.*", "it is for programs that run Ratis themselves",
+            "ClientConfig shows org.apache.ratis.grpc.GrpcTlsConfig", "it takes certificates from key managers, too");
 
     @ArchTest
-    static void everyPackageSaysWhetherItIsStable(JavaClasses classes) {
-        assertThat(Sources.MARKS.unmarked()).isEmpty();
-        assertThat(classes.stream().filter(ApiMarksTest::isTopLevel).filter(type -> mark(type)
-                        .isEmpty()))
-                .as("types of no marked package")
+    static void onlyAFewPublicTopLevelTypesAreStable(JavaClasses classes) {
+        assertThat(marked(classes))
+                .hasSizeBetween(1, MAX_STABLE_TYPES)
+                .allMatch(type -> type.isTopLevelClass() && isOpen(type.getModifiers()), "is public and top-level");
+    }
+
+    @ArchTest
+    static void theManualShowsOnlyStableTypes(JavaClasses classes) throws IOException {
+        Set<String> shown = new TreeSet<>(ManualNames.read(ROOT).types());
+        classes.stream()
+                .filter(ApiMarksTest::isStable)
+                .map(JavaClass::getSimpleName)
+                .forEach(shown::remove);
+        assertThat(classes.stream()
+                        .filter(type -> type.isTopLevelClass() && isOpen(type.getModifiers()))
+                        .filter(type -> shown.contains(type.getSimpleName()) && !type.isAnnotation())
+                        .map(JavaClass::getName))
+                .as("internal types that the manual or an example names")
                 .isEmpty();
     }
 
     @ArchTest
-    static void everyTypeThatAMarkNamesIsAPublicOne(JavaClasses classes) {
-        assertThat(Sources.MARKS.named()).allSatisfy(name -> {
-            assertThat(classes.contain(name)).as(name).isTrue();
-            assertThat(classes.get(name).getModifiers()).as(name).contains(JavaModifier.PUBLIC);
-        });
+    static void theTypesOfTheLastReleaseAreStillStable(JavaClasses classes) throws IOException {
+        assertThat(ApiSignatures.classNames(ApiCompatibilityTest.BASELINE))
+                .filteredOn(name -> !classes.contain(name) || !isStable(classes.get(name)))
+                .isEmpty();
     }
 
     @ArchTest
-    static void theOverviewRecommendsOnlyStableTypes(JavaClasses classes) {
-        String tasks = Sources.overview().substring(0, Sources.overview().indexOf("</table>"));
+    static void eachStableTypeIsShownOrNeeded(JavaClasses classes) throws IOException {
+        Set<String> shown = ManualNames.read(ROOT).types();
+        List<String> released = ApiSignatures.classNames(ApiCompatibilityTest.BASELINE);
+        Deque<JavaClass> pending = marked(classes).stream()
+                .filter(type -> shown.contains(type.getSimpleName()) || released.contains(type.getName()))
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        Map<JavaClass, List<JavaClass>> withNested =
+                classes.stream().filter(ApiMarksTest::isStable).collect(Collectors.groupingBy(ApiMarksTest::topLevel));
+        Set<JavaClass> needed = new HashSet<>();
+        while (!pending.isEmpty()) {
+            JavaClass type = topLevel(pending.remove());
+            if (needed.add(type)) {
+                withNested.getOrDefault(type, List.of()).stream()
+                        .flatMap(ApiMarksTest::exposed)
+                        .forEach(pending::add);
+            }
+        }
+        assertThat(marked(classes))
+                .filteredOn(type -> !needed.contains(type))
+                .as("stable types that neither this manual nor the last release's shows or needs")
+                .isEmpty();
+    }
+
+    @ArchTest
+    static void theOverviewRecommendsOnlyStableTypes(JavaClasses classes) throws IOException {
         assertThat(Pattern.compile("io\\.quorate\\.[a-z.]+[A-Z]\\w+")
-                        .matcher(tasks)
+                        .matcher(Files.readString(ROOT.resolve("config/javadoc/overview.html")))
                         .results())
                 .isNotEmpty()
                 .allSatisfy(name -> assertThat(isStable(classes.get(name.group())))
@@ -139,87 +107,90 @@ class ApiMarksTest {
     @ArchTest
     static void whatIsStableShowsNothingThatIsNot(JavaClasses classes) {
         Set<String> shown = new TreeSet<>();
-        classes.stream().filter(type -> isVisible(type) && isStable(type)).forEach(type -> exposed(type)
+        classes.stream().filter(ApiMarksTest::isStable).forEach(type -> exposed(type)
                 .filter(other -> !mayBeShown(other))
-                .forEach(other -> shown.add(type.getName() + " shows " + other.getName())));
-        String overview = Sources.overview();
-        assertThat(shown)
-                .filteredOn(finding -> finding.contains(" shows io.quorate."))
-                .as("the overview lists the types that stable signatures reach")
-                .allSatisfy(finding -> assertThat(overview)
-                        .contains(
-                                finding.substring(finding.lastIndexOf(' ') + 1).replace('$', '.')));
+                .forEach(other -> shown.add(type.getSimpleName() + " shows " + other.getName())));
         assertThat(REASONS.keySet())
                 .as("reasons for what is not shown any more")
-                .allMatch(beginning -> shown.stream().anyMatch(finding -> finding.startsWith(beginning)));
-        shown.removeIf(finding -> REASONS.keySet().stream().anyMatch(finding::startsWith));
-        assertThat(shown).isEmpty();
-    }
-
-    @ArchTest
-    static void tablesAreBuiltOnTheStableApiAlone(JavaClasses classes) {
-        String tables = "io.quorate.tables";
-        assertThat(classes.stream()
-                        .filter(type -> type.getPackageName().startsWith(tables))
-                        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-                        .filter(use -> use.getTargetClass().getPackageName().startsWith("io.quorate."))
-                        .filter(use -> !use.getTargetClass().getPackageName().startsWith(tables)))
-                .isNotEmpty()
-                .filteredOn(use -> !isStable(use.getTargetClass().getBaseComponentType()))
+                .allMatch(pattern -> shown.stream().anyMatch(finding -> finding.matches(pattern)));
+        shown.removeIf(finding -> REASONS.keySet().stream().anyMatch(finding::matches));
+        assertThat(shown)
+                .as("members that need @Internal, or types that need @Stable")
                 .isEmpty();
     }
 
-    private static boolean isTopLevel(JavaClass type) {
-        return !type.getName().contains("$") && !type.getSimpleName().equals("package-info");
+    /** Tables are an application like a user's, except that they offer the node inspections and messages between shards. */
+    @ArchTest
+    static void tablesReachTheNodeOnlyThroughTheStableApiAndTwoHooks(JavaClasses classes) {
+        assertThat(classes.stream()
+                        .filter(type -> type.getPackageName().startsWith("io.quorate.tables"))
+                        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                        .map(use -> topLevel(use.getTargetClass().getBaseComponentType()))
+                        .filter(used -> used.getPackageName().startsWith("io.quorate.statemachine") && !isStable(used))
+                        .map(JavaClass::getSimpleName)
+                        .distinct())
+                .containsOnly("Inspectable", "MessageSender");
     }
 
-    private static boolean isVisible(JavaClass type) {
-        boolean own = type.getModifiers().contains(JavaModifier.PUBLIC);
-        return own && type.getEnclosingClass().map(ApiMarksTest::isVisible).orElse(true);
+    private static List<JavaClass> marked(JavaClasses classes) {
+        return classes.stream()
+                .filter(type -> type.isAnnotatedWith(Stable.class))
+                .toList();
     }
 
-    private static Optional<Mark> mark(JavaClass type) {
-        JavaClass top = type;
-        while (top.getEnclosingClass().isPresent()) {
-            top = top.getEnclosingClass().get();
-        }
-        return Sources.MARKS.of(top.getPackageName(), top.getSimpleName());
+    private static JavaClass topLevel(JavaClass type) {
+        return type.getEnclosingClass().map(ApiMarksTest::topLevel).orElse(type);
     }
 
     private static boolean isStable(JavaClass type) {
-        return mark(type).filter(mark -> mark == Mark.STABLE).isPresent();
+        return isOpen(type.getModifiers())
+                && !type.isAnnotatedWith(Internal.class)
+                && type.getEnclosingClass()
+                        .map(ApiMarksTest::isStable)
+                        .orElseGet(() -> type.isAnnotatedWith(Stable.class));
+    }
+
+    private static boolean isOurs(JavaClass type) {
+        return type.getPackageName().startsWith("io.quorate.");
     }
 
     /** Types of the JDK, of the libraries that the design names as given, and our own stable ones. */
     private static boolean mayBeShown(JavaClass type) {
-        String name = type.getBaseComponentType().getPackageName();
-        return name.startsWith("io.quorate.")
-                ? isStable(type.getBaseComponentType())
-                : Stream.of("java.", "javax.security.", "com.codahale.metrics").anyMatch(name::startsWith)
-                        || name.isEmpty();
+        return isStable(type)
+                || Stream.of("java.", "javax.security.", "com.codahale.metrics")
+                        .anyMatch(type.getPackageName()::startsWith);
     }
 
+    /** A class may have an internal supertype, through which Quorate calls it; its users need not name that type. */
     private static Stream<JavaClass> exposed(JavaClass type) {
+        boolean hasInternalComponent = type.isRecord()
+                && type.getFields().stream()
+                        .anyMatch(field -> field.isAnnotatedWith(Internal.class)
+                                && !field.getModifiers().contains(JavaModifier.STATIC));
         Stream<JavaType> ofMethods = type.getCodeUnits().stream()
-                .filter(unit ->
-                        isOpen(unit.getModifiers()) && !unit.getModifiers().contains(JavaModifier.SYNTHETIC))
+                .filter(unit -> isStable(unit) && !(unit.isConstructor() && hasInternalComponent))
                 .flatMap(ApiMarksTest::ofUnit);
-        Stream<JavaType> ofFields = type.getFields().stream()
-                .filter(field -> isOpen(field.getModifiers()))
-                .map(JavaField::getType);
-        Stream<JavaType> above = Stream.concat(type.getSuperclass().stream(), type.getInterfaces().stream());
+        Stream<JavaType> ofFields =
+                type.getFields().stream().filter(ApiMarksTest::isStable).map(JavaField::getType);
+        Stream<JavaType> above = Stream.concat(type.getSuperclass().stream(), type.getInterfaces().stream())
+                .filter(parent -> type.isInterface() || !isOurs(parent.toErasure()) || isStable(parent.toErasure()));
         return Stream.of(ofMethods, ofFields, above)
                 .flatMap(types -> types)
                 .flatMap(shown -> shown.getAllInvolvedRawTypes().stream())
+                .map(JavaClass::getBaseComponentType)
                 .filter(shown -> !shown.isPrimitive())
                 .distinct();
     }
 
+    private static boolean isStable(JavaMember member) {
+        return isOpen(member.getModifiers())
+                && !member.getModifiers().contains(JavaModifier.SYNTHETIC)
+                && !member.isAnnotatedWith(Internal.class);
+    }
+
     private static Stream<JavaType> ofUnit(JavaCodeUnit unit) {
-        List<JavaType> thrown = unit.getThrowsClause().getTypes().stream()
-                .map(JavaType.class::cast)
-                .collect(Collectors.toList());
-        return Stream.of(Stream.of(unit.getReturnType()), unit.getParameterTypes().stream(), thrown.stream())
+        Stream<JavaType> thrown = unit.getThrowsClause().getTypes().stream().map(JavaType.class::cast);
+        return Stream.of(Stream.of(unit.getReturnType()), unit.getParameterTypes().stream(), thrown)
                 .flatMap(types -> types);
     }
 

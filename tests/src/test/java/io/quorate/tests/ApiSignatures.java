@@ -1,6 +1,7 @@
 package io.quorate.tests;
 
-import io.quorate.tests.ApiMarks.Mark;
+import io.quorate.topology.api.Internal;
+import io.quorate.topology.api.Stable;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -25,7 +26,9 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
+import javassist.CannotCompileException;
 import javassist.bytecode.AccessFlag;
+import javassist.bytecode.AnnotationsAttribute;
 import javassist.bytecode.AttributeInfo;
 import javassist.bytecode.ClassFile;
 import javassist.bytecode.FieldInfo;
@@ -39,6 +42,7 @@ import javassist.bytecode.SignatureAttribute;
 final class ApiSignatures {
     private static final Pattern OWN_TYPE = Pattern.compile("L(io/quorate/[\\w/$]+)");
     private static final int EXPORTED = AccessFlag.PUBLIC | AccessFlag.PROTECTED;
+    private static final Set<String> IMPLEMENTED_ONLY_BY_QUORATE = Set.of("HostedShard", "ReplicatedLog", "Directory");
     private static final LocalDateTime FIXED_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
     private ApiSignatures() {}
@@ -46,7 +50,7 @@ final class ApiSignatures {
     /** Takes the root of a compiled release tree and the jar to write. */
     public static void main(String[] args) throws IOException {
         Path root = Path.of(args[0]);
-        write(stableApi(compiledClasses(root), ApiMarks.read(root), ManualNames.read(root)), Path.of(args[1]));
+        write(stableApi(compiledClasses(root), ManualNames.read(root)), Path.of(args[1]));
     }
 
     private static Map<String, ClassFile> compiledClasses(Path root) throws IOException {
@@ -63,25 +67,27 @@ final class ApiSignatures {
         return classes;
     }
 
-    static Collection<ClassFile> stableApi(Map<String, ClassFile> classes, ApiMarks marks, ManualNames manual) {
+    static Collection<ClassFile> stableApi(Map<String, ClassFile> classes, ManualNames manual) {
         Deque<ClassFile> pending = new ArrayDeque<>();
         classes.values().stream()
-                .filter(type -> isExported(type) && isStable(type.getName(), marks) && isShown(type, manual))
+                .filter(type -> isMarked(type.getAttributes(), Stable.class) && isShown(type, manual))
                 .forEach(pending::add);
         Map<String, ClassFile> api = new TreeMap<>();
         while (!pending.isEmpty()) {
             ClassFile type = pending.remove();
             if (api.putIfAbsent(type.getName(), type) == null) {
-                Predicate<MethodInfo> promised = promisedMethods(type, marks, manual);
+                Predicate<MethodInfo> promised = promisedMethods(type, manual);
+                removeInternalMembers(type);
+                removeInternalSupertypes(type, classes);
                 strip(type);
                 // An abstract method stays, because it would otherwise count as a new one that users must implement.
                 type.getMethods().removeIf(method -> !promised.test(method) && !isAbstract(method));
-                removeUnusedInterfaces(type, classes, manual);
                 Stream.concat(
                                 typesInSignatures(type, promised),
                                 nestedTypes(type, classes).filter(name -> isShown(classes.get(name), manual)))
                         .filter(classes::containsKey)
                         .map(classes::get)
+                        .filter(needed -> isStable(needed, classes))
                         .forEach(pending::add);
             }
         }
@@ -101,14 +107,14 @@ final class ApiSignatures {
     }
 
     /** Besides what the manual names, users need a type's factories, a record's components, and the asynchronous form of a method. */
-    private static Predicate<MethodInfo> promisedMethods(ClassFile type, ApiMarks marks, ManualNames manual) {
+    private static Predicate<MethodInfo> promisedMethods(ClassFile type, ManualNames manual) {
         Set<String> components = type.getFields().stream()
-                .filter(field -> type.getSuperclass().equals(Record.class.getName()))
+                .filter(field -> isRecord(type))
                 .map(FieldInfo::getName)
                 .collect(Collectors.toSet());
         String returnsItself = ")L" + type.getName().replace('.', '/') + ";";
         return method -> {
-            if (marks.isInternal(type.getName(), method.getName()) || method.getAttribute("Deprecated") != null) {
+            if (method.getAttribute("Deprecated") != null) {
                 return false;
             }
             if (method.isConstructor()) {
@@ -121,24 +127,55 @@ final class ApiSignatures {
         };
     }
 
-    /** Removes the interfaces through which only Quorate calls a class. */
-    private static void removeUnusedInterfaces(ClassFile type, Map<String, ClassFile> classes, ManualNames manual) {
-        if (!type.isInterface()) {
-            type.setInterfaces(Stream.of(type.getInterfaces())
-                    .filter(name -> !classes.containsKey(name)
-                            || type.getName().startsWith(name + "$")
-                            || isShown(classes.get(name), manual)
-                            || classes.get(name).getMethods().stream()
-                                    .anyMatch(method -> manual.members().contains(method.getName())))
-                    .toArray(String[]::new));
+    /** Removes the supertypes through which only Quorate calls a class. */
+    private static void removeInternalSupertypes(ClassFile type, Map<String, ClassFile> classes) {
+        Predicate<String> internal = name -> classes.containsKey(name) && !isStable(classes.get(name), classes);
+        if (internal.test(type.getSuperclass())
+                || Stream.of(type.getInterfaces()).anyMatch(internal)) {
+            type.removeAttribute(SignatureAttribute.tag);
+        }
+        type.setInterfaces(
+                Stream.of(type.getInterfaces()).filter(internal.negate()).toArray(String[]::new));
+        while (internal.test(type.getSuperclass())) {
+            try {
+                type.setSuperclass(classes.get(type.getSuperclass()).getSuperclass());
+            } catch (CannotCompileException e) {
+                throw new IllegalStateException("cannot replace the superclass of " + type.getName(), e);
+            }
         }
     }
 
-    /** A nested type is not found here, but through the type that encloses it. */
-    private static boolean isStable(String name, ApiMarks marks) {
-        int dot = name.lastIndexOf('.');
-        return !name.contains("$")
-                && marks.of(name.substring(0, dot), name.substring(dot + 1)).orElse(Mark.INTERNAL) == Mark.STABLE;
+    /** An abstract method stays if users implement its type, because they must then implement that method, too. */
+    static void removeInternalMembers(ClassFile type) {
+        Set<String> internalComponents = type.getFields().stream()
+                .filter(field -> isRecord(type) && (field.getAccessFlags() & AccessFlag.STATIC) == 0)
+                .filter(field -> isMarked(field.getAttributes(), Internal.class))
+                .map(FieldInfo::getName)
+                .collect(Collectors.toSet());
+        boolean implementedByUsers = !IMPLEMENTED_ONLY_BY_QUORATE.contains(simpleName(type));
+        type.getFields().removeIf(field -> isMarked(field.getAttributes(), Internal.class));
+        type.getMethods()
+                .removeIf(method ->
+                        isMarked(method.getAttributes(), Internal.class) && !(isAbstract(method) && implementedByUsers)
+                                || method.isConstructor() && !internalComponents.isEmpty());
+    }
+
+    private static boolean isRecord(ClassFile type) {
+        return type.getSuperclass().equals(Record.class.getName());
+    }
+
+    private static boolean isStable(ClassFile type, Map<String, ClassFile> classes) {
+        int nested = type.getName().lastIndexOf('$');
+        return nested < 0
+                ? isMarked(type.getAttributes(), Stable.class)
+                : !isMarked(type.getAttributes(), Internal.class)
+                        && isStable(classes.get(type.getName().substring(0, nested)), classes);
+    }
+
+    private static boolean isMarked(List<AttributeInfo> attributes, Class<?> mark) {
+        return attributes.stream()
+                .anyMatch(attribute -> attribute instanceof AnnotationsAttribute annotations
+                        && annotations.getAnnotation(mark.getName()) != null);
     }
 
     private static boolean isExported(ClassFile type) {

@@ -3,6 +3,7 @@ package io.quorate.tests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -22,6 +23,12 @@ record ManualNames(Set<String> types, Set<String> members, Set<String> construct
     private static final Pattern EXAMPLE = Pattern.compile("examples/[\\w-]+/src/.*\\.java");
     private static final Pattern CODE = Pattern.compile("(?s)```(\\w*)\n(.*?)```|`[^`]+`");
 
+    /** Not a nested type of {@code Map}, and not the first word of an HTTP header. */
+    private static final String TYPE = "(?<!\\bMap\\.)\\b[A-Z]\\w++(?!-[A-Z*])";
+
+    /** Comments and strings, whose words are not names. */
+    private static final Pattern PROSE = Pattern.compile("(?s)/\\*.*?\\*/|//[^\\n]*|\"[^\"\\n]*\"");
+
     /** Reads the manual of a source tree. */
     static ManualNames read(Path root) throws IOException {
         StringBuilder code = new StringBuilder();
@@ -32,7 +39,7 @@ record ManualNames(Set<String> types, Set<String> members, Set<String> construct
                     String java = javaIn(Files.readString(file));
                     code.append(REFERENCE.matcher(name).matches() ? java.replace('`', ' ') : java);
                 } else if (EXAMPLE.matcher(name).matches()) {
-                    code.append(Files.readString(file));
+                    code.append(PROSE.matcher(Files.readString(file)).replaceAll(" "));
                 }
             }
         }
@@ -44,13 +51,22 @@ record ManualNames(Set<String> types, Set<String> members, Set<String> construct
         return CODE.matcher(page)
                 .results()
                 .filter(code -> code.group(1) == null || code.group(1).equals("java"))
-                .map(code -> code.group() + "\n")
+                .map(code -> (code.group(1) == null
+                                ? code.group()
+                                : PROSE.matcher(code.group()).replaceAll(" ")) + "\n")
                 .collect(Collectors.joining());
     }
 
     static ManualNames of(String code) {
+        Set<String> types = new HashSet<>(find(TYPE, code));
+        // The programs declare types of their own and import those of other libraries, which may have the same names as
+        // ours.
+        types.removeAll(find("(?<=class |record |interface |enum )\\w+", code));
+        find("import (?!static|io\\.quorate)[\\w.]+", code)
+                .forEach(name -> types.remove(name.replaceFirst(".*\\.", "")));
+        find("io\\.quorate\\.[a-z.]+[A-Z]\\w+", code).forEach(name -> types.add(name.replaceFirst(".*\\.", "")));
         return new ManualNames(
-                find("\\b[A-Z]\\w+", code),
+                types,
                 find("\\w+(?=\\()|(?<=[.:])\\w+|(?<=`)\\w+(?=`)", code),
                 find("(?<=new |extends )[\\w.]+|\\w+(?=::new)", code).stream()
                         .map(name -> name.substring(name.lastIndexOf('.') + 1))

@@ -103,6 +103,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      *
      * @throws IOException if it cannot be opened; it is tried again in the background then
      */
+    @Internal
     public void reopen(ShardId shard) throws IOException {
 
         host.reopen(shard);
@@ -114,23 +115,27 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      *
      * @throws IOException if it did not work; may be repeated. Also if this node is no member, or was one and was removed
      */
+    @Internal
     public void found(ShardDescriptor descriptor) throws IOException {
         found(descriptor, Optional.empty());
     }
 
     /** The same for one that begins with a state, by its fingerprint: refused unless sealing its preload gave just that. */
+    @Internal
     public void found(ShardDescriptor descriptor, Optional<String> firstState) throws IOException {
 
         host.found(descriptor, firstState);
     }
 
     /** Lets {@link ShardHost#preloads} take what is shipped to a shard that is not founded yet; may be repeated. */
+    @Internal
     public void preload(ShardDescriptor descriptor) throws IOException {
 
         host.preload(descriptor);
     }
 
     /** Has this replica begin the first election of a shard that was just founded; a no-op if there has been one. */
+    @Internal
     public void leadFirst(UUID group) {
         host.leadFirst(group);
     }
@@ -142,17 +147,20 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      * @param descriptor for a witness as {@link ShardDescriptor#forJoining} makes it
      * @throws IOException if it did not work; may be repeated
      */
+    @Internal
     public void join(ShardDescriptor descriptor) throws IOException {
         join(descriptor, Optional.empty());
     }
 
     /** The same for one that was founded on a state, by its fingerprint: where this node has sealed that, it need not be sent it. */
+    @Internal
     public void join(ShardDescriptor descriptor, Optional<String> firstState) throws IOException {
 
         host.join(descriptor, firstState);
     }
 
     /** Stops serving a shard and deletes what it kept here; a no-op if it is not served. May be repeated. */
+    @Internal
     public void remove(ShardId shard) throws IOException {
         remove(shard, new Generation(Long.MAX_VALUE));
     }
@@ -161,17 +169,20 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      * As {@link #remove(ShardId)}, for one life of a shard and those before it. Noted also where it was never served: whoever still
      * asks to found that life comes late.
      */
+    @Internal
     public void remove(ShardDescriptor descriptor) throws IOException {
         host.delete(descriptor.shard(), descriptor.generation());
         host.remove(descriptor);
     }
 
     /** As {@link #remove(ShardId)}, but a later life of the shard than the last one named is left alone. */
+    @Internal
     public void remove(ShardId shard, Generation last) throws IOException {
         host.delete(shard, last);
     }
 
     /** From now on other nodes that ask hear that this one is about to stop, so that none hands leadership to it. */
+    @Internal
     public void announceStop() {
         host.announceStop();
     }
@@ -181,6 +192,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      *
      * @return false if it is about to stop, or does not answer within a second
      */
+    @Internal
     public CompletableFuture<Boolean> stays(Peer peer) {
         return host.stays(peer);
     }
