@@ -1,6 +1,7 @@
 package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.ForwardingApplication;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.wal.log.ApplyResult;
@@ -11,7 +12,6 @@ import io.quorate.wal.log.RejectReason;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The user's application, with its manners watched. */
-final class GuardedApplication implements Application {
+final class GuardedApplication implements ForwardingApplication {
     private static final int LONGEST_TEXT = 120;
 
     /** Hears when {@code apply}, {@code trim}, {@code migrate} or {@code query} runs. */
@@ -53,26 +53,6 @@ final class GuardedApplication implements Application {
     }
 
     @Override
-    public String name() {
-        return application.name();
-    }
-
-    @Override
-    public int version() {
-        return application.version();
-    }
-
-    @Override
-    public boolean usesWallClock() {
-        return application.usesWallClock();
-    }
-
-    @Override
-    public int oldestVersion() {
-        return application.oldestVersion();
-    }
-
-    @Override
     public boolean tookEffect(ApplyResult result) {
         return application.tookEffect(result);
     }
@@ -93,7 +73,8 @@ final class GuardedApplication implements Application {
         checksCaughtBugs = true;
     }
 
-    Application unguarded() {
+    @Override
+    public Application application() {
         return application;
     }
 
@@ -132,16 +113,6 @@ final class GuardedApplication implements Application {
                             + ". Reject a malformed command with IllegalArgumentException",
                     e);
         }
-    }
-
-    @Override
-    public OptionalInt trimsSinceVersion() {
-        return application.trimsSinceVersion();
-    }
-
-    @Override
-    public OptionalInt migratesSinceVersion() {
-        return application.migratesSinceVersion();
     }
 
     @Override

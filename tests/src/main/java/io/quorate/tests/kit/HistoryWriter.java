@@ -197,7 +197,7 @@ final class HistoryWriter {
     /** Runs a courier for a few steps, so that its successor repeats some messages. Those for the other half of a split stay pending. */
     private void deliverMessages() {
         DrivenReplica replica = leader.replica();
-        if (((GuardedApplication) replica.application()).unguarded() instanceof MessageSender sender) {
+        if (((GuardedApplication) replica.application()).application() instanceof MessageSender sender) {
             Map<ShardId, Bytes> self =
                     Map.of(Subject.SHARD, replica.machine().ownedKeys().encode());
             // The steps follow from the history, so that an application without messages gets the same one from each

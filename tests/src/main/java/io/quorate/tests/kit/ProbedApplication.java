@@ -1,6 +1,7 @@
 package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.ApplyContext;
+import io.quorate.statemachine.app.ForwardingApplication;
 import io.quorate.statemachine.own.OwnState;
 import io.quorate.statemachine.own.StatefulApplication;
 import io.quorate.statemachine.shard.own.OwnStores;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
  * @param probes queries whose answers describe the state, together with its digest
  */
 record ProbedApplication(StatefulApplication application, List<Bytes> probes, RandomGenerator random)
-        implements StatefulApplication {
+        implements StatefulApplication, ForwardingApplication {
     /** A save precedes each of the first entries, and one in this many afterwards. */
     private static final int SAVE_EVERY = 8;
 
@@ -33,43 +33,8 @@ record ProbedApplication(StatefulApplication application, List<Bytes> probes, Ra
     private static final Predicate<Bytes> HALF_OF_THE_KEYS = key -> key.crc32c() % 2 == 0;
 
     @Override
-    public String name() {
-        return application.name();
-    }
-
-    @Override
-    public int version() {
-        return application.version();
-    }
-
-    @Override
-    public boolean usesWallClock() {
-        return application.usesWallClock();
-    }
-
-    @Override
-    public int oldestVersion() {
-        return application.oldestVersion();
-    }
-
-    @Override
-    public void validate(Bytes command, int applyVersion) {
-        application.validate(command, applyVersion);
-    }
-
-    @Override
     public List<Bytes> routingKeysOfQuery(Bytes query) {
         return application.routingKeysOfQuery(query);
-    }
-
-    @Override
-    public OptionalInt trimsSinceVersion() {
-        return application.trimsSinceVersion();
-    }
-
-    @Override
-    public OptionalInt migratesSinceVersion() {
-        return application.migratesSinceVersion();
     }
 
     @Override

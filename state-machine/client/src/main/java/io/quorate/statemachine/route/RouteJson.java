@@ -1,8 +1,11 @@
 package io.quorate.statemachine.route;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.HashRing;
@@ -23,6 +26,8 @@ public final class RouteJson {
     public static final String PREFIX = "route/";
 
     private static final String ENDED = "ended";
+
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private RouteJson() {}
 
@@ -71,6 +76,15 @@ public final class RouteJson {
      */
     public static Optional<Route> find(JsonNode node) {
         return node.path(ENDED).asBoolean() ? Optional.empty() : Optional.of(read(node));
+    }
+
+    /** Does the same for a route's entry in the metadata. */
+    public static Optional<Route> findIn(KvEntry entry) {
+        try {
+            return find(JSON.readTree(entry.value().utf8()));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("the metadata's " + entry.key().utf8() + " is not JSON", e);
+        }
     }
 
     /** @throws IllegalArgumentException if it is none */

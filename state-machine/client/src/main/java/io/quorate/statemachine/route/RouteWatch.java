@@ -1,7 +1,5 @@
 package io.quorate.statemachine.route;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.statemachine.client.ClientWorkers;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
@@ -40,7 +38,6 @@ final class RouteWatch {
     private static final long REFRESH_SECONDS = 15;
     private static final long BETWEEN_LOOKS_MILLIS = 100;
     private static final long BETWEEN_REFRESHES_NANOS = 500_000_000;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Of requests that wait for another route; what is beyond is answered with the refusal. */
     private static final int MOST_WAITING = 1 << 12;
@@ -187,15 +184,7 @@ final class RouteWatch {
         Optional<KvEntry> found = ((KvResult.Found) KvResult.decode(answer)).entry();
         long version = found.map(KvEntry::version).orElse(0L);
         if (version != known.version()) {
-            known = new Known(found.flatMap(RouteWatch::read), version);
-        }
-    }
-
-    private static Optional<Route> read(KvEntry entry) {
-        try {
-            return RouteJson.find(JSON.readTree(entry.value().utf8()));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("route " + entry.key().utf8() + " is no JSON", e);
+            known = new Known(found.flatMap(RouteJson::findIn), version);
         }
     }
 }

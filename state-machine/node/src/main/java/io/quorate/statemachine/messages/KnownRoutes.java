@@ -1,9 +1,6 @@
 package io.quorate.statemachine.messages;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.route.RouteJson;
@@ -26,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class KnownRoutes {
     private static final Logger log = LoggerFactory.getLogger(KnownRoutes.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
+
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long MIN_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -61,7 +58,7 @@ final class KnownRoutes {
                     .scanAsync(KvQuery.prefix(Bytes.utf8(RouteJson.PREFIX)), Integer.MAX_VALUE)
                     .thenAccept(entries -> {
                         Map<String, Route> routes = new TreeMap<>();
-                        entries.forEach(entry -> parse(entry)
+                        entries.forEach(entry -> RouteJson.findIn(entry)
                                 .ifPresent(route ->
                                         routes.put(entry.key().utf8().substring(RouteJson.PREFIX.length()), route)));
                         last = Optional.of(new Reading(routes, now));
@@ -72,14 +69,6 @@ final class KnownRoutes {
                             log.debug("the routes cannot be read now, so messages go by the known ones", failure);
                         }
                     });
-        }
-    }
-
-    private static Optional<Route> parse(KvEntry entry) {
-        try {
-            return RouteJson.find(JSON.readTree(entry.value().utf8()));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("the metadata's " + entry.key().utf8() + " is not JSON", e);
         }
     }
 }

@@ -109,7 +109,7 @@ final class RouteListenerModule implements NodeModule, RouteFollower.Host {
     private Layout read(long openings) {
         KvClient metadata = KvClient.of(client.get().shard(ShardId.METADATA));
         List<ShardId> shards = metadata.get(Bytes.utf8(RouteJson.PREFIX + route))
-                .flatMap(entry -> RouteJson.find(parse(entry)))
+                .flatMap(RouteJson::findIn)
                 .map(Route::shards)
                 .orElse(List.of());
         Map<ShardId, ShardId> parents = new HashMap<>();

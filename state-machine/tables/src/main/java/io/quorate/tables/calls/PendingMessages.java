@@ -2,7 +2,6 @@ package io.quorate.tables.calls;
 
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.statemachine.route.MessageSender.Pending;
-import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
@@ -40,14 +39,8 @@ public record PendingMessages(UnaryOperator<Bytes> query) implements MessageSend
                         Optional.of(page(Optional.empty())), Optional::isPresent, page -> page.flatMap(RawPage::next)
                                 .map(after -> page(Optional.of(after))))
                 .flatMap(page -> page.orElseThrow().rows().stream())
-                .map(row -> {
-                    TupleReader in = new TupleReader(row.row());
-                    in.string();
-                    return new Pending(
-                            row.key(),
-                            RoutingKeys.of(row.row(), in.position()),
-                            () -> LoggedCommands.command(catalog, row.row()));
-                })
+                .map(row -> new Pending(
+                        row.key(), RoutingKeys.ofRequest(row.row()), () -> LoggedCommands.command(catalog, row.row())))
                 .iterator();
     }
 

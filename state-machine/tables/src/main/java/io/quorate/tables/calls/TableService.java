@@ -13,6 +13,7 @@ import io.quorate.tables.wire.RefusalText;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.retry.Backoff;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
  * and its futures fail with a {@link CallException}, or as {@link ShardClient#query} does.
  */
 public final class TableService {
-    private static final long FIRST_WAIT_MILLIS = 250;
+    private static final Backoff WAIT_MILLIS = new Backoff(250, 4000);
     private static final TupleCodec<Reserved.Description> DESCRIPTIONS =
             Codecs.NEWEST.lenient().of(Reserved.Description.class);
 
@@ -85,7 +86,7 @@ public final class TableService {
         }
         // The wait doubles, so that an overloaded cluster gets few further queries.
         return own.handle((answer, failure) -> failure == null)
-                .completeOnTimeout(false, FIRST_WAIT_MILLIS << Math.min(index, 4), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(false, WAIT_MILLIS.pause(index), TimeUnit.MILLISECONDS)
                 .thenCompose(answered -> answered ? own : either(own, first(index + 1, ask)));
     }
 

@@ -20,6 +20,7 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.retry.Backoff;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +36,7 @@ import java.util.stream.Stream;
  * sends nothing before a {@link CountCheck} has found the receiver complete.
  */
 final class Lane {
-    /** The pause after a failure doubles this often. */
-    private static final int MAX_DOUBLINGS = 4;
+    private static final Backoff RETRIES = new Backoff(RETRY_MILLIS, 16 * RETRY_MILLIS);
 
     private static final String ELSEWHERE =
             "it is being split, or its primary is in another cluster; all primaries of a route must be in one";
@@ -234,8 +234,7 @@ final class Lane {
         obstacle = receipt.obstacle();
         congested = receipt.congested();
         jammedSinceMillis = receipt.cause().filter(Cause.JAM::equals).map(any -> jammedSinceMillis.orElse(nowMillis));
-        retryAtMillis =
-                nowMillis + (RETRY_MILLIS << (receipt.cause().isPresent() ? 0 : Math.min(failures, MAX_DOUBLINGS)));
+        retryAtMillis = nowMillis + RETRIES.pause(receipt.cause().isPresent() ? 0 : failures);
         failures++;
         if (receipt.cause().equals(Optional.of(Cause.GAP))) {
             // What is handled but not settled yet is still in the queue, and a check that is under way may be too old.

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.salvage;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.ForwardingApplication;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.store.BatchTransaction;
@@ -10,47 +11,12 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /** Records each entry with its outcome. An entry at which the application throws counts as refused, so that later ones are read too. */
 record RecordingApplication(Application application, SalvageLines lines, Set<Lsn> failed, boolean ownState)
-        implements Application {
-    @Override
-    public String name() {
-        return application.name();
-    }
-
-    @Override
-    public int version() {
-        return application.version();
-    }
-
-    @Override
-    public boolean usesWallClock() {
-        return application.usesWallClock();
-    }
-
-    @Override
-    public int oldestVersion() {
-        return application.oldestVersion();
-    }
-
-    @Override
-    public void validate(Bytes command, int applyVersion) {
-        application.validate(command, applyVersion);
-    }
-
-    @Override
-    public OptionalInt trimsSinceVersion() {
-        return application.trimsSinceVersion();
-    }
-
-    @Override
-    public OptionalInt migratesSinceVersion() {
-        return application.migratesSinceVersion();
-    }
+        implements ForwardingApplication {
 
     @Override
     public Optional<Bytes> trim(LogEntry entry, Predicate<Bytes> keeps, Bytes from, StateTransaction transaction) {

@@ -1,51 +1,17 @@
 package io.quorate.statemachine.shard.own;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.ForwardingApplication;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Predicate;
 
 /** Presents an open {@link OwnStateStore} to the state machine as an ordinary application. */
-record BoundApplication(Application application, OwnStateStore store) implements Application {
-    @Override
-    public String name() {
-        return application.name();
-    }
-
-    @Override
-    public int version() {
-        return application.version();
-    }
-
-    @Override
-    public boolean usesWallClock() {
-        return application.usesWallClock();
-    }
-
-    @Override
-    public int oldestVersion() {
-        return application.oldestVersion();
-    }
-
-    @Override
-    public void validate(Bytes command, int applyVersion) {
-        application.validate(command, applyVersion);
-    }
-
-    @Override
-    public OptionalInt trimsSinceVersion() {
-        return application.trimsSinceVersion();
-    }
-
-    @Override
-    public OptionalInt migratesSinceVersion() {
-        return application.migratesSinceVersion();
-    }
+record BoundApplication(Application application, OwnStateStore store) implements ForwardingApplication {
 
     @Override
     public Optional<Bytes> trim(LogEntry entry, Predicate<Bytes> keeps, Bytes from, StateTransaction transaction) {
