@@ -68,7 +68,7 @@ public class Jobs implements Application {
     /** Appends to an empty shard of this application, and reads it back in each way. */
     static void exercise(ClusterAdmin admin, ShardClient shard) {
         ShardId id = shard.id();
-        admin.changeSlot(id, SlotCommand.of(SlotCommand.Operation.CREATE, "audit"));
+        admin.typed().changeSlot(id, SlotCommand.of(SlotCommand.Operation.CREATE, "audit"));
         List<Lsn> lsns = new ArrayList<>();
         for (String command : List.of("b a", "pop c refuse", "nothing", "d y copy", "pop pop")) {
             AppendOutcome.Committed done = (AppendOutcome.Committed) shard.appendAndWait(utf8(command));
@@ -98,11 +98,11 @@ public class Jobs implements Application {
             subscription.deliver();
         }
         Results.show(id + " subscription", seen.stream().map(LogEntry::payload));
-        admin.changeSlot(id, SlotCommand.of(SlotCommand.Operation.PAUSE, "audit"));
+        admin.typed().changeSlot(id, SlotCommand.of(SlotCommand.Operation.PAUSE, "audit"));
         Results.show(
                 id + " slot",
-                admin.slots(id).at("/slots/0/name"),
-                admin.slots(id).at("/slots/0/condition"));
+                admin.typed().slots(id).get(0).name(),
+                admin.typed().slots(id).get(0).condition());
         Results.fails(id + " paused slot", () -> new Subscription(admin, id, "audit", entry -> true, subscriber));
     }
 }

@@ -40,7 +40,7 @@ public final class Program {
             admin.init(1);
             Results.show(
                     "admin",
-                    admin.status().size(),
+                    admin.typed().status().size(),
                     FailoverAdmin.of(admin).policy().enabled());
         }
         ownServer(data, args[3]);

@@ -51,7 +51,7 @@ public final class Program {
             for (Consensus consensus : List.of(
                     Consensus.RAFT, Consensus.of("paxos"), Consensus.GOSSIP.with("conflicts", "merge:greatest"))) {
                 ShardId shard = new ShardId(consensus.engine());
-                admin.createShard(shard, "kv", List.of(), 1, consensus);
+                admin.typed().createShard(shard, "kv", List.of(), 1, consensus);
                 KvClient.of(client.shard(shard)).put(utf8("a/../%"), utf8("apple"));
                 Results.show(consensus.engine(), status(port, "/api/v1/shards/" + shard + "/keys/a%2F..%2F%25"));
             }

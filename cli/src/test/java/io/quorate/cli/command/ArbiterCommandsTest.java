@@ -66,7 +66,8 @@ class ArbiterCommandsTest {
         shards.forEach(shard -> protect(shard, shard));
         assertThat(at(east, "standby list raft")).contains("LEASED", "after 5 s of silence");
         try (ClusterAdmin admin = ClusterAdmin.of(west.address(1))) {
-            assertThatThrownBy(() -> admin.promoteStandby(new ShardId("raft"))).hasMessageContaining("has an arbiter");
+            assertThatThrownBy(() -> admin.typed().promoteStandby(new ShardId("raft")))
+                    .hasMessageContaining("has an arbiter");
         }
 
         link.cut();

@@ -14,7 +14,6 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.topology.NodeId;
-import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
@@ -193,9 +192,7 @@ class AutomaticFailoverTest {
     }
 
     private String leader(String shard) {
-        return PeerId.parse(admin.leader(new ShardId(shard)).path("self").asText())
-                .node()
-                .value();
+        return admin.typed().leader(new ShardId(shard)).self().node().value();
     }
 
     private String run(String line) {

@@ -239,7 +239,7 @@ class BackupOperationsTest {
         }
         operations.await(cluster.run("backup create --detach " + place).split(" ")[1], line -> {});
         List<ShardId> shards = Stream.of("a", "b", "c").map(ShardId::new).toList();
-        shards.forEach(admin::removeShard);
+        shards.forEach(admin.typed()::removeShard);
         restoreUntil("loading shard c", admin, place, new RestoreOptions(shards, true, true, false));
         cluster.stop(2);
         String restore = "backup restore --only a,b,c " + place;
@@ -267,7 +267,7 @@ class BackupOperationsTest {
     private void giveUpARestoreAndRestoreACopy(BackupCluster cluster, ClusterAdmin admin) throws IOException {
         Path place = directory.resolve("allowed/new");
         List<ShardId> shards = Stream.of("b", "c").map(ShardId::new).toList();
-        shards.forEach(admin::removeShard);
+        shards.forEach(admin.typed()::removeShard);
         restoreUntil("loading shard c", admin, place, new RestoreOptions(shards, true, true, false));
         cluster.stop(2);
         String id = cluster.run("backup restore --detach --only b,c " + place).split(" ")[1];
@@ -330,7 +330,7 @@ class BackupOperationsTest {
         assertThat(OperationsAdmin.of(admin).list()).allMatch(OperationStatus::hasEnded);
         cluster.awaitHealthy();
         assertThat(cluster.run("status")).contains("the restore of shard filed was aborted");
-        admin.removeShard(copy);
+        admin.typed().removeShard(copy);
     }
 
     private void reportOmittedRoutesAndSlots(BackupCluster cluster) {
@@ -379,7 +379,7 @@ class BackupOperationsTest {
             assertThat(cluster.expect(ExitCode.REFUSED, "archive start " + copy + " " + archive)
                             .err())
                     .contains("independent copy");
-            admin.removeShard(copy);
+            admin.typed().removeShard(copy);
         }
     }
 }

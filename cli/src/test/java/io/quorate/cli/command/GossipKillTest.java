@@ -8,6 +8,7 @@ import io.quorate.cli.local.ReplicaReads;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.kv.client.MultiMasterClient;
@@ -55,7 +56,7 @@ class GossipKillTest {
                 ClusterAdmin admin =
                         new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), TwoClusters.PATIENCE, line -> {})) {
             nodes.found(admin, NODES, NODES);
-            admin.createShard(SHARD, "kv", List.of(), NODES, Consensus.GOSSIP);
+            admin.typed().createShard(SHARD, "kv", List.of(), NODES, Consensus.GOSSIP);
             List<CompletableFuture<Void>> writers = nodes.addresses(NODES).stream()
                     .map(address -> CompletableFuture.runAsync(() -> writeUntilFailure(address), threads))
                     .toList();
@@ -78,8 +79,10 @@ class GossipKillTest {
                                             .sum())
                                     .isBetween(counted.get(), counted.get() + unknown.get());
                         }
-                        assertThat(admin.digests(SHARD).values().stream()
-                                        .map(digest -> digest.path("sha256").asText())
+                        assertThat(admin.typed().digests(SHARD).values().stream()
+                                        .map(digest -> digest.reply()
+                                                .map(Digest::sha256)
+                                                .orElse(""))
                                         .distinct())
                                 .hasSize(1);
                     });

@@ -147,7 +147,7 @@ class LocalPortTest {
         Backups backups = Backups.in(directory.resolve("backup"));
 
         backups.create(admin);
-        admin.removeShard(SHARD);
+        admin.typed().removeShard(SHARD);
         backups.restore(admin, Optional.empty(), new RestoreOptions(List.of(SHARD), true, false, false));
 
         assertThat(RECEIVED).contains(BackupOps.BEGIN.name()).doesNotContain(BackupOps.READ.name());

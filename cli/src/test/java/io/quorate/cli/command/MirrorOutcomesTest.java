@@ -232,9 +232,12 @@ class MirrorOutcomesTest {
         try (ClusterAdmin admin = ClusterAdmin.of(nodes.address(1));
                 QuorateClient client = QuorateClient.of(nodes.address(1))) {
             for (SlotStatus status : source().slots()) {
-                admin.changeSlot(
-                        SOURCE,
-                        SlotCommand.of(SlotCommand.Operation.DROP, status.slot().name()));
+                admin.typed()
+                        .changeSlot(
+                                SOURCE,
+                                SlotCommand.of(
+                                        SlotCommand.Operation.DROP,
+                                        status.slot().name()));
             }
             LogSlice slice = admin.tail(SOURCE, released, Duration.ZERO);
             // A replica remembers the outcomes of what it has applied since it was opened.

@@ -9,6 +9,7 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -142,7 +143,8 @@ class MixedClustersTest {
     void aNodeRefusesToDeleteItsShardForAnotherCluster() {
         try (ClusterAdmin admin = ClusterAdmin.of(a.address(1));
                 AdminClient raw = new AdminClient(Optional.empty())) {
-            ObjectNode shardOfA = (ObjectNode) admin.leader(SHARD).path("descriptor");
+            ObjectNode shardOfA = DescriptorJson.write(
+                    admin.typed().leader(SHARD).descriptor().orElseThrow());
 
             assertWrongCluster(() -> raw.call(b.address(1), "shard.close", shardOfA, TIMEOUT));
         }
@@ -162,7 +164,7 @@ class MixedClustersTest {
 
             try (LocalCluster stranger = startStranger("d", first.address(1))) {
                 assertThatThrownBy(() -> who(client)).hasMessageContaining("not to cluster " + id);
-                assertWrongCluster(() -> admin.removeShard(SHARD));
+                assertWrongCluster(() -> admin.typed().removeShard(SHARD));
                 assertThat(stranger.host("d").find(SHARD)).isPresent();
             }
         }

@@ -35,9 +35,9 @@ record CheckpointExchange(List<String> addresses, Path directory) {
         try (ClusterAdmin admin = new ClusterAdmin(addresses, Optional.empty(), Duration.ofMinutes(2), line -> {})) {
             for (String engine : List.of("raft", "paxos")) {
                 ShardId shard = new ShardId(engine + "-from-n" + sender);
-                admin.createShard(shard, "kv", List.of(new NodeId("n" + sender)), 1, Consensus.of(engine));
+                admin.typed().createShard(shard, "kv", List.of(new NodeId("n" + sender)), 1, Consensus.of(engine));
                 fill(shard);
-                admin.checkpoint(shard);
+                admin.typed().checkpoint(shard);
                 String group = admin.find(shard).groupId().toString();
                 List<String> offered = checkpoints(sender, group);
 
@@ -49,7 +49,7 @@ record CheckpointExchange(List<String> addresses, Path directory) {
                 assertThat(admin.verify(shard).replicas())
                         .extracting(ShardVerification.Replica::result)
                         .containsExactly(ShardVerification.Result.EQUAL, ShardVerification.Result.EQUAL);
-                admin.removeShard(shard);
+                admin.typed().removeShard(shard);
             }
         }
     }

@@ -127,7 +127,7 @@ record Shard(LocalCluster site, String name) {
 
     void remove() {
         ask(admin -> {
-            admin.removeShard(id());
+            admin.typed().removeShard(id());
             return name;
         });
     }

@@ -155,8 +155,8 @@ class HttpAccessTest {
         try (ClusterAdmin admin =
                 new ClusterAdmin(addresses.subList(0, 1), Optional.of(own), Duration.ofMinutes(1), line -> {})) {
             admin.init(1);
-            admin.createShard(new ShardId("orders"), "kv", List.of(), 1);
-            admin.createShard(new ShardId("low"), "kv", List.of(), 1);
+            admin.typed().createShard(new ShardId("orders"), "kv", List.of(), 1);
+            admin.typed().createShard(new ShardId("low"), "kv", List.of(), 1);
             Route users = new KeyRanges(List.of(
                     new KeyRanges.Range("", "m", new ShardId("low")),
                     new KeyRanges.Range("m", "", new ShardId("orders"))));
@@ -164,15 +164,16 @@ class HttpAccessTest {
                     .onMetadata(
                             ShardOps.CHANGE_ROUTE,
                             new ShardOps.Reroute("users", false, Optional.empty(), Optional.of(users), List.of()));
-            admin.changeSlot(
-                    new ShardId("orders"),
-                    new SlotCommand(
-                            SlotCommand.Operation.CREATE,
-                            "copy",
-                            Lsn.ZERO,
-                            0,
-                            "archive:" + directory.resolve("archive"),
-                            false));
+            admin.typed()
+                    .changeSlot(
+                            new ShardId("orders"),
+                            new SlotCommand(
+                                    SlotCommand.Operation.CREATE,
+                                    "copy",
+                                    Lsn.ZERO,
+                                    0,
+                                    "archive:" + directory.resolve("archive"),
+                                    false));
         }
         SSLContext trusting = SSLContext.getInstance("TLS");
         trusting.init(null, new TrustManager[] {TlsMaterial.load(own).trust()}, null);

@@ -109,7 +109,7 @@ class HttpApiTest {
         api.get("replication/topology").expect(503, "NOT_SERVING");
         admin = nodes.admin();
         admin.init(3);
-        admin.placeNode(new NodeId("n1"), "east");
+        admin.typed().placeNode(new NodeId("n1"), "east");
         eventually(() -> api.get("replication/health").expect(200, "\"nodesUp\":4"));
         api.post("shards", "{'name':'orders'," + ON_THREE + "}").expect(201);
     }
@@ -303,10 +303,16 @@ class HttpApiTest {
     void aStandbyTakesThePlaceOfItsPrimary() {
         api.post("shards", "{'name':'live','nodes':['n1']}").expect(201);
         api.post("shards", "{'name':'copy','nodes':['n2'],'standby':true}").expect(201);
-        admin.changeSlot(
-                new ShardId("live"),
-                new SlotCommand(
-                        SlotCommand.Operation.CREATE, "standby", Lsn.ZERO, 0, nodes.address(2) + " as=copy", false));
+        admin.typed()
+                .changeSlot(
+                        new ShardId("live"),
+                        new SlotCommand(
+                                SlotCommand.Operation.CREATE,
+                                "standby",
+                                Lsn.ZERO,
+                                0,
+                                nodes.address(2) + " as=copy",
+                                false));
         api.put("shards/live/keys/k", "shipped").expect(200);
         eventually(() -> api.get("shards/copy/keys/k?consistency=eventual").expect(200, "shipped"));
         eventually(() -> assertThat(api.get("replication/topology").at("/standbys/0/shard"))

@@ -62,7 +62,7 @@ class HttpStopTest {
                 QuorateServer.builder(node).http(addresses.get(1)).start();
         try (ClusterAdmin admin = ClusterAdmin.of(addresses.get(0))) {
             admin.init(1);
-            admin.createShard(new ShardId("s"), "echo", List.of(), 1);
+            admin.typed().createShard(new ShardId("s"), "echo", List.of(), 1);
             api.post("shards/s/query", "ping").expect(200, "ping");
             var write = CompletableFuture.supplyAsync(() -> api.post("shards/s/entries", "hello"));
             applying.get(30, TimeUnit.SECONDS);

@@ -73,7 +73,7 @@ class EmbeddedServerTest {
             assertThat(bare.failover()).isEmpty();
             assertThat(bare.isReady()).isFalse();
             admin.init(1);
-            admin.createShard(SHARD, "kv", List.of(), 1);
+            admin.typed().createShard(SHARD, "kv", List.of(), 1);
             KvClient kv = KvClient.of(client.shard(SHARD));
             kv.put(APPLE, APPLE);
             assertThat(kv.get(APPLE)).isPresent();

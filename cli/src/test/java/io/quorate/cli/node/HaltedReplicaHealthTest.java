@@ -46,7 +46,7 @@ class HaltedReplicaHealthTest {
                 ClusterAdmin admin = ClusterAdmin.of(address)) {
             failover.addListener(events::add);
             admin.init(1);
-            admin.createShard(SHARD, "throwing", List.of(), 1);
+            admin.typed().createShard(SHARD, "throwing", List.of(), 1);
             HostedShard replica = node.host().orElseThrow().find(SHARD).orElseThrow();
 
             await().atMost(ample).untilAsserted(() -> {

@@ -197,7 +197,7 @@ class NodeDaemonTest {
                 NodeDaemon n2 = NodeDaemon.start(c2, APPLICATIONS);
                 ClusterAdmin admin = new ClusterAdmin(seeds, Optional.empty(), PATIENCE, line -> {})) {
             admin.init(2);
-            admin.createShard(ORDERS, KvApplication.NAME, List.of(), 2);
+            admin.typed().createShard(ORDERS, KvApplication.NAME, List.of(), 2);
             await().atMost(PATIENCE)
                     .until(() -> n1.server().isReady() && n2.server().isReady());
             NodeDaemon leader = orders(n1).status().leads() ? n1 : n2;
@@ -228,7 +228,7 @@ class NodeDaemonTest {
         }
         try (ClusterAdmin admin = new ClusterAdmin(seeds, Optional.empty(), PATIENCE, line -> {})) {
             admin.init(3);
-            admin.createShard(ORDERS, KvApplication.NAME, List.of(), 3);
+            admin.typed().createShard(ORDERS, KvApplication.NAME, List.of(), 3);
             await().atMost(PATIENCE)
                     .until(() -> nodes.stream().allMatch(node -> node.server().isReady()));
         }

@@ -62,7 +62,7 @@ class NodeSignalsTest {
                 ClusterAdmin admin = new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), PATIENCE, line -> {})) {
             nodes.launchAll(NODES);
             admin.init(NODES);
-            admin.createShard(SHARD, "log", List.of(), NODES);
+            admin.typed().createShard(SHARD, "log", List.of(), NODES);
             ClientConfig config = ClientConfig.of(nodes.addresses(NODES).toArray(String[]::new));
             try (QuorateClient client = QuorateClient.create(config.withTimeout(PATIENCE))) {
                 LogFeed feed = new LogFeed(client.shard(SHARD), entries);
@@ -104,8 +104,8 @@ class NodeSignalsTest {
         await("the node that stopped has caught up")
                 .atMost(PATIENCE)
                 .ignoreExceptions()
-                .until(() -> admin.digests(SHARD).values().stream()
-                        .allMatch(digest -> digest.path("lsn").asLong() >= before + ENTRIES_PER_SIGNAL));
+                .until(() -> admin.typed().digests(SHARD).values().stream()
+                        .allMatch(digest -> digest.reply().orElseThrow().lsn().value() >= before + ENTRIES_PER_SIGNAL));
     }
 
     private static void feed(LogFeed feed, int end) {
@@ -122,6 +122,6 @@ class NodeSignalsTest {
     }
 
     private static int leader(ClusterAdmin admin) {
-        return NodeProcesses.number(admin.leader(SHARD).path("self").asText().split("\\.")[0]);
+        return NodeProcesses.number(admin.typed().leader(SHARD).node().value());
     }
 }

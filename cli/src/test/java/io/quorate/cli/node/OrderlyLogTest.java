@@ -117,7 +117,7 @@ class OrderlyLogTest {
                 new ShardSplit(admin, shard, step -> {})
                         .run(new ShardSplit.Request(List.of(), Optional.of("m"), Optional.empty(), TIMEOUT));
             }
-            admin.removeShard(new ShardId("gossip"));
+            admin.typed().removeShard(new ShardId("gossip"));
         }
         stopAll();
 

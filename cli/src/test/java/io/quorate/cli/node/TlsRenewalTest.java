@@ -115,7 +115,7 @@ class TlsRenewalTest {
                 ClusterAdmin admin = admin(n1, installed);
                 QuorateClient client = client(n1, installed)) {
             admin.init(1);
-            admin.createShard(SHARD, "kv", List.of(), 1);
+            admin.typed().createShard(SHARD, "kv", List.of(), 1);
 
             String certificate = Files.readString(renewed.certificate());
             Files.writeString(installed.certificate(), certificate.substring(0, certificate.length() / 2));

@@ -40,7 +40,7 @@ class UnreadOutputTest {
                         new ClusterAdmin(nodes.addresses(1), Optional.empty(), Duration.ofSeconds(60), line -> {})) {
             nodes.launchAll(1);
             admin.init(1);
-            admin.createShard(new ShardId("events"), "log", List.of(), 1);
+            admin.typed().createShard(new ShardId("events"), "log", List.of(), 1);
             assertThat(nodes.process(1).isAlive()).isTrue();
         }
     }

@@ -7,6 +7,7 @@ import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.logapp.LogQuery;
@@ -84,8 +85,8 @@ final class ChaosCluster implements AutoCloseable {
             cluster.admin.init(NODES);
             cluster.found(KV, "kv");
             cluster.found(LOG, "log");
-            JsonNode slot = cluster.admin.changeSlot(LOG, SlotCommand.of(SlotCommand.Operation.CREATE, "reader"));
-            cluster.slotCreated = new Lsn(slot.path("lsn").asLong());
+            Logged slot = cluster.admin.typed().changeSlot(LOG, SlotCommand.of(SlotCommand.Operation.CREATE, "reader"));
+            cluster.slotCreated = slot.lsn();
             return cluster;
         } catch (IOException | InterruptedException | RuntimeException e) {
             cluster.close();
@@ -94,12 +95,13 @@ final class ChaosCluster implements AutoCloseable {
     }
 
     private void found(ShardId shard, String application) {
-        admin.createShard(
-                shard,
-                application,
-                voters == NODES ? List.of() : List.of(new NodeId("n1"), new NodeId("n2")),
-                voters,
-                SuiteEngine.consensus());
+        admin.typed()
+                .createShard(
+                        shard,
+                        application,
+                        voters == NODES ? List.of() : List.of(new NodeId("n1"), new NodeId("n2")),
+                        voters,
+                        SuiteEngine.consensus());
         if (voters < NODES) {
             admin.addPeer(shard, nodes.address(NODES), Role.WITNESS);
         }
@@ -220,10 +222,11 @@ final class ChaosCluster implements AutoCloseable {
 
     /** By node, LSN and digest of its state; empty where it does not answer. */
     private Map<String, String> digests(ShardId shard) {
-        return admin.digests(shard).entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, entry -> {
-            JsonNode digest = entry.getValue();
-            return digest.has("error") ? "" : digest.path("lsn") + " " + digest.path("sha256");
-        }));
+        return admin.typed().digests(shard).entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue()
+                        .reply()
+                        .map(it -> it.lsn() + " " + it.sha256())
+                        .orElse("")));
     }
 
     @Override

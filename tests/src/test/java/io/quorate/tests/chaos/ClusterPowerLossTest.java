@@ -118,7 +118,7 @@ class ClusterPowerLossTest {
     private int keptForSlot(PoweredCluster powered) throws IOException {
         ChaosCluster cluster = powered.cluster();
         UUID group = cluster.admin().find(ChaosCluster.LOG).groupId();
-        cluster.admin().checkpoint(ChaosCluster.LOG);
+        cluster.admin().typed().checkpoint(ChaosCluster.LOG);
         powered.kill();
         int kept = 0;
         for (int node = 1; node <= ChaosCluster.NODES; node++) {

@@ -3,7 +3,6 @@ package io.quorate.tests.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.local.BackgroundFeed;
 import io.quorate.cli.local.LogCheck;
 import io.quorate.cli.local.LogFeed;
@@ -15,7 +14,8 @@ import io.quorate.failover.FailoverAdmin;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
+import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.client.KvClient;
@@ -23,6 +23,7 @@ import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ShardMembers;
+import io.quorate.statemachine.node.TypedAdmin;
 import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -40,14 +41,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -99,9 +98,9 @@ class FailoverEnduranceTest {
         admin = new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), TIMEOUT, line -> {});
         nodes.found(admin, VOTERS, NODES);
         List<NodeId> first = NodeProcesses.ids(1, VOTERS);
-        admin.createShard(RAFT, LogApplication.NAME, first, VOTERS);
-        admin.createShard(PAXOS, LogApplication.NAME, first, VOTERS, SuiteEngine.PAXOS);
-        admin.createShard(GOSSIP, KvApplication.NAME, first, VOTERS, Consensus.GOSSIP);
+        admin.typed().createShard(RAFT, LogApplication.NAME, first, VOTERS);
+        admin.typed().createShard(PAXOS, LogApplication.NAME, first, VOTERS, SuiteEngine.PAXOS);
+        admin.typed().createShard(GOSSIP, KvApplication.NAME, first, VOTERS, Consensus.GOSSIP);
         FailoverAdmin.of(admin).enable(REPLACE_AFTER);
     }
 
@@ -178,8 +177,7 @@ class FailoverEnduranceTest {
                 List<ShardMembers> before = members();
                 nodes.kill(number);
                 eventually("a replacement to begin").until(() -> !members().equals(before));
-                PeerId planner =
-                        PeerId.parse(admin.leader(MetadataShard.ID).path("self").asText());
+                PeerId planner = admin.typed().leader(MetadataShard.ID).self();
                 pauseBriefly(NodeProcesses.number(planner.node().value()));
                 awaitRemoved(victim);
             }
@@ -217,9 +215,7 @@ class FailoverEnduranceTest {
     }
 
     private List<NodeId> registered() {
-        return admin.nodes().findValuesAsText("peer").stream()
-                .map(peer -> PeerId.parse(peer).node())
-                .toList();
+        return admin.typed().nodes().stream().map(node -> node.peer().node()).toList();
     }
 
     private void awaitRemoved(NodeId node) {
@@ -246,34 +242,30 @@ class FailoverEnduranceTest {
         eventually("three voters that serve in every shard").untilAsserted(() -> {
             supplyEmptyNodes();
             assertThat(FailoverAdmin.of(admin).status().plan().actions()).isEmpty();
-            List<JsonNode> statuses = admin.status();
-            assertThat(statuses).noneMatch(status -> status.has("error"));
+            TypedAdmin.Look look = admin.typed().look();
+            assertThat(look.silent()).isEmpty();
             for (ShardMembers shard : members()) {
                 assertThat(shard.roles().values())
                         .as("%s", shard)
                         .hasSize(VOTERS)
                         .containsOnly(Role.VOTER);
-                assertThat(replicas(statuses, shard))
+                assertThat(replicas(look.nodes(), shard))
                         .as("%s", shard)
                         .hasSize(VOTERS)
                         .allSatisfy(replica -> {
-                            assertThat(replica.path("problem").textValue()).isNull();
-                            assertThat(AdminJson.read(replica, ReplicaStatus.class)
-                                            .peers())
-                                    .hasSameElementsAs(shard.peers());
+                            assertThat(replica.problem()).isEmpty();
+                            assertThat(replica.peers()).hasSameElementsAs(shard.peers());
                         });
             }
         });
     }
 
-    private static List<JsonNode> replicas(List<JsonNode> statuses, ShardMembers shard) {
+    private static List<ReplicaStatus> replicas(List<NodeStatus> statuses, ShardMembers shard) {
         return statuses.stream()
-                .flatMap(status -> StreamSupport.stream(status.path("shards").spliterator(), false))
+                .flatMap(status -> status.shards().stream())
+                .filter(replica -> replica.shard().equals(shard.shard()))
                 .filter(replica ->
-                        replica.path("shard").asText().equals(shard.shard().value()))
-                .filter(replica -> shard.peers().stream()
-                        .anyMatch(peer ->
-                                peer.id().toString().equals(replica.path("self").asText())))
+                        shard.peers().stream().anyMatch(peer -> peer.id().equals(replica.self())))
                 .toList();
     }
 
@@ -291,11 +283,16 @@ class FailoverEnduranceTest {
 
     private void checkConverged() {
         for (ShardId shard : SHARDS) {
-            Collection<JsonNode> digests = admin.digests(shard).values();
-            assertThat(digests).hasSize(VOTERS).allMatch(digest -> digest.has("sha256"));
-            for (String field : shard.equals(GOSSIP) ? List.of("sha256") : List.of("sha256", "lsn")) {
-                assertThat(digests.stream().map(digest -> digest.path(field)).distinct())
-                        .as("%s of %s", field, shard)
+            List<Digest> digests = admin.typed().digests(shard).values().stream()
+                    .map(digest -> digest.reply().orElseThrow(() -> new AssertionError(digest)))
+                    .toList();
+            assertThat(digests).hasSize(VOTERS);
+            assertThat(digests.stream().map(Digest::sha256).distinct())
+                    .as("sha256 of %s", shard)
+                    .hasSize(1);
+            if (!shard.equals(GOSSIP)) {
+                assertThat(digests.stream().map(Digest::lsn).distinct())
+                        .as("lsn of %s", shard)
                         .hasSize(1);
             }
         }

@@ -279,7 +279,7 @@ final class Faults {
         String who = "transfer " + ++faults + ":";
         spans.begin(who, shard + " to " + node);
         try (ClusterAdmin admin = new ClusterAdmin(cluster.addresses(), ChaosTls.FILES, TRANSFER, line -> {})) {
-            admin.transferLeadership(shard, new NodeId("n" + node));
+            admin.typed().transferLeadership(shard, new NodeId("n" + node));
             counts.merge(FaultKind.TRANSFER, 1, Integer::sum);
             note("leadership of " + shard + " handed to " + node);
         } catch (AdminException refused) {

@@ -6,6 +6,7 @@ import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.local.ReplicaReads;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.kv.client.MultiMasterClient;
@@ -56,7 +57,7 @@ final class GossipLoad implements AutoCloseable {
     /** Creates the shard. */
     GossipLoad(ChaosCluster cluster) {
         this.cluster = cluster;
-        cluster.admin().createShard(SHARD, "kv", List.of(), ChaosCluster.NODES, Consensus.GOSSIP);
+        cluster.admin().typed().createShard(SHARD, "kv", List.of(), ChaosCluster.NODES, Consensus.GOSSIP);
     }
 
     /** Starts writers at each node. */
@@ -146,8 +147,8 @@ final class GossipLoad implements AutoCloseable {
     }
 
     boolean hasConverged() {
-        List<String> digests = cluster.admin().digests(SHARD).values().stream()
-                .map(digest -> digest.path("sha256").asText())
+        List<String> digests = cluster.admin().typed().digests(SHARD).values().stream()
+                .map(digest -> digest.reply().map(Digest::sha256).orElse(""))
                 .filter(digest -> !digest.isEmpty())
                 .toList();
         return digests.size() == ChaosCluster.NODES && Set.copyOf(digests).size() == 1;

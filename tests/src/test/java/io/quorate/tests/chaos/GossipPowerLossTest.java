@@ -44,7 +44,7 @@ class GossipPowerLossTest {
                     powered.cutPower();
                     load.stop();
                 } else {
-                    powered.cluster().admin().checkpoint(GossipLoad.SHARD);
+                    powered.cluster().admin().typed().checkpoint(GossipLoad.SHARD);
                     load.awaitPuts(100, "n1", "n2", "n3");
                     Set<Bytes> beforeTheCut = load.acknowledged();
                     powered.cutPower();

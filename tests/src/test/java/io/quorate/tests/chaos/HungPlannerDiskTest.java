@@ -48,7 +48,7 @@ class HungPlannerDiskTest {
             FailoverAdmin failover = FailoverAdmin.of(cluster.admin());
             failover.update(policy -> policy.withEnabled(true).withBalanceLeaders(false));
             eventually().until(() -> {
-                SHARDS.forEach(shard -> cluster.admin().transferLeadership(shard, N1));
+                SHARDS.forEach(shard -> cluster.admin().typed().transferLeadership(shard, N1));
                 FailoverStatus status = failover.status();
                 return status.planner().equals(N1) && status.plan().holds().isEmpty();
             });

@@ -2,12 +2,13 @@ package io.quorate.tests.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.local.LogCheck;
 import io.quorate.cli.local.LogFeed;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.ReplicaResult;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
@@ -108,7 +109,7 @@ class KillTest {
                 ClusterAdmin admin = new ClusterAdmin(nodes.addresses(NODES), ChaosTls.FILES, PATIENCE, line -> {})) {
             nodes.launchAll(NODES);
             admin.init(NODES);
-            admin.createShard(SHARD, "log", List.of(), NODES, SuiteEngine.consensus());
+            admin.typed().createShard(SHARD, "log", List.of(), NODES, SuiteEngine.consensus());
             try (QuorateClient client =
                     QuorateClient.create(ChaosTls.client(nodes.addresses(NODES)).withTimeout(PATIENCE))) {
                 LogFeed feed = new LogFeed(client.shard(SHARD), entries);
@@ -156,16 +157,16 @@ class KillTest {
     }
 
     private static int leader(ClusterAdmin admin) {
-        return NodeProcesses.number(admin.leader(SHARD).path("self").asText().split("\\.")[0]);
+        return NodeProcesses.number(admin.typed().leader(SHARD).node().value());
     }
 
     /** Waits until every voter answers and has the same digest at the same LSN. */
     private static void awaitAllEqual(ClusterAdmin admin) {
         Awaitility.await("all replicas equal").atMost(PATIENCE).until(() -> {
-            Map<String, JsonNode> digests = admin.digests(SHARD);
-            return digests.values().stream().noneMatch(digest -> digest.has("error"))
+            Map<String, ReplicaResult<Digest>> digests = admin.typed().digests(SHARD);
+            return digests.values().stream().noneMatch(digest -> digest.error().isPresent())
                     && digests.values().stream()
-                                    .map(digest -> digest.path("lsn") + " " + digest.path("sha256"))
+                                    .map(digest -> digest.reply().map(it -> it.lsn() + " " + it.sha256()))
                                     .collect(Collectors.toSet())
                                     .size()
                             == 1;

@@ -3,13 +3,14 @@ package io.quorate.tests.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.failover.FailoverAdmin;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.ReplicaResult;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvWritten;
@@ -48,7 +49,7 @@ class LargeReplacementTest {
                         ProcessCluster.open(directory.resolve("nodes"), true), 4, List.of("-Xmx512m"), "");
                 ClusterAdmin admin = new ClusterAdmin(nodes.addresses(3), Optional.empty(), TIMEOUT, line -> {})) {
             nodes.found(admin, 3, 4);
-            admin.createShard(SHARD, KvApplication.NAME, NodeProcesses.ids(1, 3), 3, SuiteEngine.consensus());
+            admin.typed().createShard(SHARD, KvApplication.NAME, NodeProcesses.ids(1, 3), 3, SuiteEngine.consensus());
             long began = System.nanoTime();
             fill(nodes.addresses(3));
             report.add("filled in " + (System.nanoTime() - began) / 1_000_000 + " ms");
@@ -68,10 +69,10 @@ class LargeReplacementTest {
             report.add("decided " + (decided - killed) / 1_000_000 + " ms after the kill; n4 votes "
                     + (System.nanoTime() - decided) / 1_000_000 + " ms after that");
 
-            Map<String, JsonNode> digests = admin.digests(SHARD);
-            assertThat(digests.get("n4").path("keys").asInt()).isGreaterThanOrEqualTo(VALUES);
-            assertThat(digests.get("n4").path("sha256"))
-                    .isEqualTo(digests.get("n1").path("sha256"));
+            Map<String, ReplicaResult<Digest>> digests = admin.typed().digests(SHARD);
+            assertThat(digests.get("n4").reply().orElseThrow().keys()).isGreaterThanOrEqualTo(VALUES);
+            assertThat(digests.get("n4").reply().orElseThrow().sha256())
+                    .isEqualTo(digests.get("n1").reply().orElseThrow().sha256());
         }
     }
 

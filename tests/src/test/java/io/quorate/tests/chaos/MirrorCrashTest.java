@@ -71,10 +71,10 @@ class MirrorCrashTest {
             nodes.launchAll(1);
             admin = new ClusterAdmin(nodes.addresses(1), Optional.empty(), PATIENCE, line -> {});
             admin.init(1);
-            admin.createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
-            slotCreated = new Lsn(admin.changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, slot))
-                    .path("lsn")
-                    .asLong());
+            admin.typed().createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
+            slotCreated = admin.typed()
+                    .changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, slot))
+                    .lsn();
             client = QuorateClient.create(ClientConfig.of(nodes.address(1)).withTimeout(PATIENCE));
             kv = KvClient.of(client.shard(SHARD));
         }
@@ -187,7 +187,7 @@ class MirrorCrashTest {
     }
 
     private static List<KvCommand.Transaction> transactions(Side target) {
-        long end = target.admin.leader(SHARD).path("appliedLsn").asLong();
+        long end = target.admin.typed().leader(SHARD).appliedLsn();
         List<KvCommand.Transaction> all = new ArrayList<>();
         for (Lsn next = target.slotCreated.next(); next.value() <= end; ) {
             LogSlice slice = target.admin.tail(SHARD, next, Duration.ZERO);

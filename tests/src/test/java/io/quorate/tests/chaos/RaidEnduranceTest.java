@@ -95,8 +95,9 @@ class RaidEnduranceTest {
         try (NodeProcesses nodes = new NodeProcesses(processes, NODES, JVM, "");
                 ClusterAdmin admin = ClusterAdmin.of(nodes.addresses(VOTERS).toArray(String[]::new))) {
             nodes.found(admin, VOTERS, NODES);
-            admin.createShard(
-                    SHARD, LogApplication.NAME, NodeProcesses.ids(1, VOTERS), VOTERS, SuiteEngine.consensus());
+            admin.typed()
+                    .createShard(
+                            SHARD, LogApplication.NAME, NodeProcesses.ids(1, VOTERS), VOTERS, SuiteEngine.consensus());
             long end = System.nanoTime() + LENGTH.toNanos();
             while (System.nanoTime() - end < 0) {
                 round(nodes, admin, processes.directory());
@@ -119,7 +120,7 @@ class RaidEnduranceTest {
                         new NodeProcesses(ProcessCluster.open(directory.resolve("nodes"), false), 2, JVM, "");
                 ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
             nodes.found(admin, 1, 2);
-            admin.createShard(SHARD, LogApplication.NAME, NodeProcesses.ids(1, 1), 1, SuiteEngine.consensus());
+            admin.typed().createShard(SHARD, LogApplication.NAME, NodeProcesses.ids(1, 1), 1, SuiteEngine.consensus());
             InputStream stall = new InputStream() {
                 @Override
                 public int read() {

@@ -86,8 +86,8 @@ class RecoveryKillTest {
             nodes.launchAll(NODES);
             try (ClusterAdmin admin = admin(nodes.addresses(NODES))) {
                 admin.init(metadataVoters);
-                ENGINES.forEach(
-                        engine -> admin.createShard(new ShardId(engine), "kv", List.of(), NODES, Consensus.of(engine)));
+                ENGINES.forEach(engine ->
+                        admin.typed().createShard(new ShardId(engine), "kv", List.of(), NODES, Consensus.of(engine)));
             }
             onEachShard(shard -> IntStream.range(0, KEYS).forEach(key -> shard.put(bytes(key), bytes(key))));
             nodes.kill(1);
@@ -192,19 +192,22 @@ class RecoveryKillTest {
                             .contains(bytes(key)));
         });
         try (ClusterAdmin admin = admin(List.of(nodes.address(anySurvivor())))) {
-            admin.createShard(new ShardId("fresh"), "kv", List.of(), 2, Consensus.of("paxos"));
+            admin.typed().createShard(new ShardId("fresh"), "kv", List.of(), 2, Consensus.of("paxos"));
             for (String name : List.of("meta", "raft", "paxos", "gossip")) {
                 ShardId shard = new ShardId(name);
                 assertThat(admin.members(shard).roles()).as(name).hasToString("{n3=VOTER, n4=VOTER}");
-                Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(admin.digests(shard).values().stream()
-                                .map(digest -> digest.required("sha256"))
-                                .distinct())
+                Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(
+                                admin.typed().digests(shard).values().stream()
+                                        .map(digest ->
+                                                digest.reply().orElseThrow().sha256())
+                                        .distinct())
                         .as(name)
                         .hasSize(1));
             }
-            assertThat(admin.nodes().path("nodes")).hasSize(2);
+            assertThat(admin.typed().nodes()).hasSize(2);
             assertThat(admin.typed().status()).flatMap(NodeStatus::setAside).isEmpty();
-            assertThat(admin.status()).noneMatch(status -> status.has("stale"));
+            assertThat(admin.typed().status())
+                    .noneMatch(status -> !status.stale().isEmpty());
         }
     }
 }

@@ -103,6 +103,7 @@ class ServiceEnduranceTest {
             ShardId shard = new ShardId(number == 0 ? "large" : "small-" + number);
             Consensus alternating = number % 2 == 0 ? Consensus.RAFT : SuiteEngine.PAXOS;
             cluster.admin()
+                    .typed()
                     .createShard(
                             shard,
                             LedgerApplication.NAME,

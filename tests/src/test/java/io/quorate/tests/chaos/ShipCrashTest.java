@@ -3,12 +3,13 @@ package io.quorate.tests.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.ReplicaResult;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.logapp.LogCommand;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -62,8 +63,8 @@ class ShipCrashTest {
     /** Every replica at one LSN, with what it has; empty while they differ. */
     private static Optional<String> state(ClusterAdmin admin) {
         Set<String> states = new HashSet<>();
-        for (JsonNode digest : admin.digests(SHARD).values()) {
-            states.add(digest.path("lsn") + " " + digest.path("sha256").asText());
+        for (ReplicaResult<Digest> digest : admin.typed().digests(SHARD).values()) {
+            states.add(digest.reply().map(it -> it.lsn() + " " + it.sha256()).orElse(""));
         }
         return states.size() == 1 ? Optional.of(states.iterator().next()) : Optional.empty();
     }
@@ -76,10 +77,10 @@ class ShipCrashTest {
                 ClusterAdmin standby = admin(second)) {
             primary.init(NODES);
             standby.init(NODES);
-            primary.createShard(SHARD, LogApplication.NAME, List.of(), NODES, SuiteEngine.consensus());
-            standby.createStandby(SHARD, LogApplication.NAME, List.of(), NODES, SuiteEngine.consensus());
+            primary.typed().createShard(SHARD, LogApplication.NAME, List.of(), NODES, SuiteEngine.consensus());
+            standby.typed().createStandby(SHARD, LogApplication.NAME, List.of(), NODES, SuiteEngine.consensus());
             String target = new ShipTarget(second.addresses(NODES), Optional.empty(), Compression.LZ4).toString();
-            primary.changeSlot(SHARD, new SlotCommand(Operation.CREATE, "dr", Lsn.ZERO, 0, target, false));
+            primary.typed().changeSlot(SHARD, new SlotCommand(Operation.CREATE, "dr", Lsn.ZERO, 0, target, false));
             Random random = new Random(7);
             AtomicInteger committed = new AtomicInteger();
             try (QuorateClient client =

@@ -51,7 +51,7 @@ class SmallHeapTest {
                 ClusterAdmin admin = nodes.admin(1, PATIENCE, line -> {});
                 QuorateClient client = nodes.client(1, PATIENCE)) {
             nodes.found(admin, 1, 1);
-            SHARDS.forEach(shard -> admin.createShard(shard, "kv", List.of(), 1, Consensus.RAFT));
+            SHARDS.forEach(shard -> admin.typed().createShard(shard, "kv", List.of(), 1, Consensus.RAFT));
             for (ShardId shard : SHARDS) {
                 for (int i = 0; i < VALUES; i++) {
                     KvClient.of(client.shard(shard)).put(key(i), value(shard, i));

@@ -195,7 +195,8 @@ public final class InProcessCluster implements AutoCloseable {
                         (standby, record) -> Optional.empty()),
                 new ChunkService(self, new NodeChunks(directory(node).resolve("chunks"), 0)),
                 (operation, json, principal) -> CompletableFuture.failedFuture(
-                        new AdminException("UNKNOWN_OPERATION", "no operators here: " + operation)));
+                        new AdminException("UNKNOWN_OPERATION", "no operators here: " + operation)),
+                HeapShares.ofJvm());
         return (builder, types) -> {
             services.customize(builder, types).intercept(Partition.HEARTBEATS).intercept(Partition.CONTROL_STREAMS);
             return interceptors.containsKey(node) ? builder.intercept(interceptors.get(node)) : builder;

@@ -56,7 +56,7 @@ class SilentConnectionsTest {
         }
         admin = nodes.admin();
         admin.init(3);
-        admin.createShard(SHARD, "kv", List.of(), 3, SuiteEngine.consensus());
+        admin.typed().createShard(SHARD, "kv", List.of(), 3, SuiteEngine.consensus());
         client = QuorateClient.create(ClientConfig.of(nodes.addresses().toArray(String[]::new)));
     }
 
@@ -100,7 +100,7 @@ class SilentConnectionsTest {
     void everyConnectionIsReplacedAfterTheFirewallsForgetThemAll() throws Exception {
         start(RatisSettings.lan());
         for (int node = 0; node < 3; node++) {
-            admin.transferLeadership(SHARD, new NodeId("n" + node));
+            admin.typed().transferLeadership(SHARD, new NodeId("n" + node));
             writeUntilStreamsUseFrames();
         }
 
@@ -108,7 +108,7 @@ class SilentConnectionsTest {
 
         writeEverywhere(1);
         awaitClosed(forgotten);
-        admin.createShard(new ShardId("later"), "kv", List.of(), 3, SuiteEngine.consensus());
+        admin.typed().createShard(new ShardId("later"), "kv", List.of(), 3, SuiteEngine.consensus());
     }
 
     /** No election comes to help. */

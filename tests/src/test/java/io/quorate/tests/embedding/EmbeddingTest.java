@@ -97,7 +97,7 @@ class EmbeddingTest {
                         new ClusterAdmin(List.of(address), Optional.empty(), Duration.ofSeconds(60), line -> {})) {
             assertThat(node.identity().node()).isEqualTo(new NodeId("n1"));
             admin.init(1);
-            admin.createShard(new ShardId("fruit"), "tally", List.of(), 1);
+            admin.typed().createShard(new ShardId("fruit"), "tally", List.of(), 1);
             try (QuorateClient client =
                     QuorateClient.create(ClientConfig.of(address).withTimeout(Duration.ofSeconds(60)))) {
                 ShardClient fruit = client.shard(new ShardId("fruit"));

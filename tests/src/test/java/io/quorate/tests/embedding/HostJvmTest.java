@@ -107,7 +107,7 @@ class HostJvmTest {
                     QuorateClient client =
                             QuorateClient.create(ClientConfig.of(first).withTimeout(patience))) {
                 admin.init(1);
-                admin.createShard(shard, "kv", List.of(n1.identity().node()), 1);
+                admin.typed().createShard(shard, "kv", List.of(n1.identity().node()), 1);
                 assertThatThrownBy(() -> admin.addPeer(shard, second, true)).hasMessageContaining("n2.q.test");
 
                 Files.writeString(Path.of(args[0], "hosts"), "127.0.0.1 n2.q.test\n", StandardOpenOption.APPEND);
@@ -142,7 +142,7 @@ class HostJvmTest {
                     ClusterAdmin admin = ClusterAdmin.of(address);
                     QuorateClient client = QuorateClient.of(address)) {
                 admin.init(1);
-                admin.createShard(shard, "kv", List.of(node.identity().node()), 1);
+                admin.typed().createShard(shard, "kv", List.of(node.identity().node()), 1);
                 KvClient.of(client.shard(shard)).put(Bytes.utf8("k"), Bytes.utf8("v"));
                 assertThat(state()).containsExactlyInAnyOrderEntriesOf(before);
             }

@@ -83,7 +83,7 @@ class SelfFormingClusterTest {
             assertThat(nodes.values()).noneMatch(QuorateNode::isFormed);
         }
         try (ClusterAdmin admin = ClusterAdmin.of(peers.toArray(String[]::new))) {
-            admin.removeShard(new ShardId("dropped"));
+            admin.typed().removeShard(new ShardId("dropped"));
             stopAll();
             blocked = "";
             startStopped();

@@ -30,22 +30,22 @@ class AuditSubscriptionTest extends PoisonedShard {
         poisoned.addAll(List.of("n1", "n2", "n3"));
         try (ClusterAdmin admin = nodes.admin();
                 QuorateClient client = nodes.client()) {
-            admin.changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, "audit"));
-            admin.changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, "mirror"));
+            admin.typed().changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, "audit"));
+            admin.typed().changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, "mirror"));
             ShardClient ledger = client.shard(SHARD);
             Lsn poison = commit(ledger, "first").next();
             CompletableFuture<AppendOutcome> skipped = ledger.append(utf8("poison"));
             for (String node : List.of("n1", "n2", "n3")) {
                 awaitParkedAt(node, poison);
             }
-            admin.skipEntry(SHARD, poison);
+            admin.typed().skipEntry(SHARD, poison);
             skipped.join();
             nodes.stop("n3");
             commit(ledger, "refuse this");
             Lsn last = commit(ledger, "last");
             nodes.start("n3");
             assertEqualDigests(admin, last, "n1", "n2", "n3");
-            admin.transferLeadership(SHARD, new NodeId("n3"));
+            admin.typed().transferLeadership(SHARD, new NodeId("n3"));
 
             List<AuditedEntry> audit = new ArrayList<>();
             deliver(Subscription.withOutcomes(admin, SHARD, "audit", (entries, upTo) -> audit.addAll(entries)), last);

@@ -57,7 +57,7 @@ class CheckpointTransferTest {
 
     private void writeCheckpoint(ClusterAdmin admin, int mebibytes) {
         admin.init(1);
-        admin.createShard(SHARD, "kv", List.of(), 1, SuiteEngine.consensus());
+        admin.typed().createShard(SHARD, "kv", List.of(), 1, SuiteEngine.consensus());
         try (QuorateClient client = QuorateClient.of(first)) {
             KvClient.of(client.shard(SHARD)).put(Bytes.utf8("k"), Bytes.utf8("v"));
             for (int key = 0; key < mebibytes; key++) {
@@ -72,7 +72,7 @@ class CheckpointTransferTest {
                 }
             }
         }
-        admin.checkpoint(SHARD);
+        admin.typed().checkpoint(SHARD);
     }
 
     private static HostedShard replica(QuorateNode node) {

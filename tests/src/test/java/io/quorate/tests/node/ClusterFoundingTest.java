@@ -3,7 +3,6 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
@@ -73,9 +72,8 @@ class ClusterFoundingTest {
 
     private void assertOneMetadataShard() {
         try (ClusterAdmin admin = admin(addresses.subList(1, 3))) {
-            JsonNode leader = admin.leader(META);
-            assertThat(leader.path("peers")).hasSize(3);
-            assertThat(admin.nodes().path("nodes")).hasSize(3);
+            assertThat(admin.typed().leader(META).peers()).hasSize(3);
+            assertThat(admin.typed().nodes()).hasSize(3);
         }
     }
 
@@ -87,7 +85,7 @@ class ClusterFoundingTest {
         assertThat(init(3, four)).isEqualTo(cluster);
         assertFoundedNothing("n4");
         try (ClusterAdmin admin = admin(four)) {
-            assertThat(admin.nodes().path("nodes")).hasSize(4);
+            assertThat(admin.typed().nodes()).hasSize(4);
         }
     }
 
@@ -107,7 +105,7 @@ class ClusterFoundingTest {
         String fifth = nodes.start("n5").address();
         try (ClusterAdmin admin = admin(addresses)) {
             ShardId shard = new ShardId("s1");
-            admin.createShard(shard, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
+            admin.typed().createShard(shard, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
             admin.addPeer(shard, fourth, true);
             admin.removePeer(shard, new NodeId("n4")); // knows of no other node any more
         }

@@ -124,7 +124,7 @@ final class ComparedNodes extends LocalCluster {
     }
 
     ShardId create(String name, String application, Consensus engine) {
-        admin.createShard(new ShardId(name), application, List.of(), 3, engine);
+        admin.typed().createShard(new ShardId(name), application, List.of(), 3, engine);
         return new ShardId(name);
     }
 

@@ -63,7 +63,7 @@ class ConcurrentMemberChangesTest {
 
     private static ShardId create(String name, NodeId... voters) {
         ShardId shard = new ShardId(name);
-        admin.createShard(shard, KvApplication.NAME, List.of(voters), voters.length, SuiteEngine.consensus());
+        admin.typed().createShard(shard, KvApplication.NAME, List.of(voters), voters.length, SuiteEngine.consensus());
         return shard;
     }
 
@@ -122,7 +122,7 @@ class ConcurrentMemberChangesTest {
         ShardId shard = new ShardId("raced");
         ClusterTopology.Look seen = admin.topology().look();
         // A plan creates Raft shards, so the rival does too: only the members differ.
-        Runnable rival = () -> admin.createShard(shard, KvApplication.NAME, List.of(N3), 1);
+        Runnable rival = () -> admin.typed().createShard(shard, KvApplication.NAME, List.of(N3), 1);
 
         assertChanged(() -> admin.topology().apply(seen, plan(seen, shard, N1, N2), step -> rival.run()));
     }
@@ -184,7 +184,7 @@ class ConcurrentMemberChangesTest {
     @Test
     void anExpectationDoesNotHoldForAShardThatWasCreatedAgain() {
         ShardMembers old = admin.members(create("again", N1, N2));
-        admin.removeShard(old.shard());
+        admin.typed().removeShard(old.shard());
         create("again", N1, N2);
 
         assertChanged(() -> admin.removePeer(old, N2));

@@ -51,7 +51,7 @@ class DamagedDirectoryTest {
         admin = nodes.admin();
         client = nodes.client();
         admin.init(3);
-        admin.createShard(Orders.SHARD, "kv", List.of(), 3, SuiteEngine.consensus());
+        admin.typed().createShard(Orders.SHARD, "kv", List.of(), 3, SuiteEngine.consensus());
         Orders.putAll(client, KEYS);
         Orders.assertEqualDigests(admin, 3);
     }
@@ -116,7 +116,7 @@ class DamagedDirectoryTest {
     @Test
     @Tag("integration")
     void aDamagedCheckpointIsReportedByFileAndRepaired() throws IOException {
-        assertThat(admin.checkpoint(Orders.SHARD)).hasSize(3);
+        assertThat(admin.typed().checkpoint(Orders.SHARD)).hasSize(3);
         Orders.put(client, KEYS);
         Path checkpoints = Replicas.checkpoints(victim(), admin.find(Orders.SHARD));
         nodes.stop(VICTIM);

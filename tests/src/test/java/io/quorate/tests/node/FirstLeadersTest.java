@@ -2,14 +2,13 @@ package io.quorate.tests.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
-import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,17 +26,12 @@ class FirstLeadersTest {
     @TempDir
     Path directory;
 
-    private static NodeId firstMember(JsonNode record) {
-        return PeerId.parse(record.path("descriptor")
-                        .path("peers")
-                        .path(0)
-                        .path("id")
-                        .asText())
-                .node();
+    private static NodeId firstMember(ShardInfo record) {
+        return record.descriptor().peers().get(0).id().node();
     }
 
     private static NodeId leader(ClusterAdmin admin, ShardId shard) {
-        return PeerId.parse(admin.leader(shard).path("self").asText()).node();
+        return admin.typed().leader(shard).node();
     }
 
     @Test
@@ -50,8 +44,8 @@ class FirstLeadersTest {
                 int asMeant = 0;
                 for (int number = 1; number <= SHARDS; number++) {
                     ShardId shard = new ShardId("s" + number);
-                    JsonNode record =
-                            admin.createShard(shard, KvApplication.NAME, List.of(), 3, SuiteEngine.consensus());
+                    ShardInfo record =
+                            admin.typed().createShard(shard, KvApplication.NAME, List.of(), 3, SuiteEngine.consensus());
                     asMeant += leader(admin, shard).equals(firstMember(record)) ? 1 : 0;
                 }
                 assertThat(asMeant)

@@ -73,7 +73,7 @@ class GossipShardTest {
         nodes.startAll(ALL);
         admin = nodes.admin();
         admin.init(3);
-        admin.createShard(CARTS, "kv", List.of(), 3, Consensus.GOSSIP);
+        admin.typed().createShard(CARTS, "kv", List.of(), 3, Consensus.GOSSIP);
     }
 
     @AfterEach
@@ -151,7 +151,8 @@ class GossipShardTest {
     void everyReplicaTakesWritesAndALoneOneAlsoAfterARestart() throws IOException {
         write(ALL, 500, WriteConcern.ALL);
         awaitConverged(ALL, 1500);
-        assertThat(admin.checkpoint(CARTS).values()).hasSize(3).noneMatch(answer -> answer.has("error"));
+        assertThat(admin.typed().checkpoint(CARTS).values()).hasSize(3).noneMatch(answer -> answer.error()
+                .isPresent());
         write(ALL, 100, WriteConcern.MAJORITY);
         awaitConverged(ALL, 1800);
         nodes.stopAll();
@@ -185,7 +186,7 @@ class GossipShardTest {
         write(ALL, 100, WriteConcern.ALL);
         awaitConverged(ALL, 700);
 
-        admin.checkpoint(CARTS);
+        admin.typed().checkpoint(CARTS);
         await().atMost(TIMEOUT).until(() -> ALL.stream().allMatch(this::isStable));
         nodes.stop("n2");
         DurableFiles.deleteTree(directory.resolve("n2"));
@@ -200,7 +201,7 @@ class GossipShardTest {
         nodes.start("n2");
         write(ALL, 100, WriteConcern.ALL);
         awaitConverged(ALL, 1300);
-        assertThat(admin.digests(CARTS)).containsOnlyKeys(ALL);
+        assertThat(admin.typed().digests(CARTS)).containsOnlyKeys(ALL);
     }
 
     @Test
@@ -242,7 +243,7 @@ class GossipShardTest {
                 .put("remove", "n3")
                 .put("version", 0)
                 .put("joinedBefore", 1);
-        String leader = admin.leader(MetadataShard.ID).path("address").asText();
+        String leader = admin.typed().leader(MetadataShard.ID).address();
 
         try (AdminClient client = new AdminClient(Optional.empty())) {
             assertThatThrownBy(() -> client.call(leader, "roster.change", outdated, TIMEOUT))
@@ -314,14 +315,14 @@ class GossipShardTest {
 
     @Test
     void whatNeedsALeaderIsRefusedByNameAndTheShardCanBeRemoved() {
-        assertThatThrownBy(() -> admin.slots(CARTS)).hasMessageContaining("is a gossip shard");
-        assertThatThrownBy(() -> admin.transferLeadership(CARTS, new NodeId("n1")))
+        assertThatThrownBy(() -> admin.typed().slots(CARTS)).hasMessageContaining("is a gossip shard");
+        assertThatThrownBy(() -> admin.typed().transferLeadership(CARTS, new NodeId("n1")))
                 .hasMessageContaining("no leader");
         assertThatThrownBy(() -> admin.tail(CARTS, new Lsn(1), Duration.ZERO)).hasMessageContaining("reads by LSN");
-        assertThatThrownBy(() -> admin.skipEntry(CARTS, new Lsn(1))).hasMessageContaining("is a gossip shard");
+        assertThatThrownBy(() -> admin.typed().skipEntry(CARTS, new Lsn(1))).hasMessageContaining("is a gossip shard");
         assertThatThrownBy(() -> admin.addPeer(CARTS, nodes.address("n1"), Role.OBSERVER))
                 .hasMessageContaining("no observers");
-        assertThatThrownBy(() -> admin.createStandby(new ShardId("copy"), "kv", List.of(), 3, Consensus.GOSSIP))
+        assertThatThrownBy(() -> admin.typed().createStandby(new ShardId("copy"), "kv", List.of(), 3, Consensus.GOSSIP))
                 .hasMessageContaining("cannot be a standby");
         assertThatThrownBy(() -> replica("n1")
                         .readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT)
@@ -334,8 +335,8 @@ class GossipShardTest {
                         .isEqualTo(RejectReason.INVALID));
         write(ALL, 1, WriteConcern.ALL);
 
-        admin.removeShard(CARTS);
-        admin.createShard(CARTS, "kv", List.of(), 3, Consensus.GOSSIP);
+        admin.typed().removeShard(CARTS);
+        admin.typed().createShard(CARTS, "kv", List.of(), 3, Consensus.GOSSIP);
         write(ALL, 2, WriteConcern.ALL);
         awaitConverged(ALL, 6);
     }

@@ -57,7 +57,7 @@ class ImageRollbackTest {
         nodes.stop(2, 3);
         DiskImage.copy(nodes.data(2), directory.resolve("image"));
         nodes.start(2);
-        shards.forEach(shard -> nodes.admin.transferLeadership(shard, new NodeId("n1")));
+        shards.forEach(shard -> nodes.admin.typed().transferLeadership(shard, new NodeId("n1")));
         put("paid");
     }
 
@@ -80,7 +80,7 @@ class ImageRollbackTest {
             nodes.start(2, 3);
             put("other" + epoch);
             if (checkpoint) {
-                shards.forEach(nodes.admin::checkpoint);
+                shards.forEach(nodes.admin.typed()::checkpoint);
             }
             nodes.stop(2, 3);
         }
@@ -117,7 +117,7 @@ class ImageRollbackTest {
         DiskImage.copy(nodes.data(2), directory.resolve("image"));
         nodes.start(2);
         for (String leader : List.of("n1", "n2", "n1", "n2", "n1", "n2", "n1")) {
-            nodes.admin.transferLeadership(raft, new NodeId(leader));
+            nodes.admin.typed().transferLeadership(raft, new NodeId(leader));
         }
         nodes.put(raft, "late");
         nodes.stop(1);

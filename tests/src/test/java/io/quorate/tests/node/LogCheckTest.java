@@ -41,7 +41,7 @@ class LogCheckTest {
             try (ClusterAdmin admin = nodes.admin();
                     QuorateClient client = nodes.client()) {
                 admin.init(1);
-                admin.createShard(SHARD, LogApplication.NAME, List.of(), 1, SuiteEngine.consensus());
+                admin.typed().createShard(SHARD, LogApplication.NAME, List.of(), 1, SuiteEngine.consensus());
                 for (int i = 0; i < entries.size(); i++) {
                     Bytes command = LogCommand.append(entries.get(i)).encode();
                     Committed outcome = (Committed) client.shard(SHARD).appendAndWait(command);

@@ -65,7 +65,7 @@ final class LossScenario implements AutoCloseable {
 
     ShardId create(String name, Consensus consensus, String members) {
         ShardId shard = new ShardId(name);
-        admin.createShard(shard, KvApplication.NAME, ids(members), 1, consensus);
+        admin.typed().createShard(shard, KvApplication.NAME, ids(members), 1, consensus);
         return shard;
     }
 
@@ -91,7 +91,7 @@ final class LossScenario implements AutoCloseable {
     }
 
     void awaitCaughtUp(ShardId shard, String node) {
-        long index = admin.leader(shard).path("committedIndex").asLong();
+        long index = admin.typed().leader(shard).committedIndex();
         Awaitility.await()
                 .pollDelay(Duration.ZERO)
                 .atMost(LocalCluster.TIMEOUT)

@@ -49,7 +49,7 @@ class MemberChangesTest {
     @BeforeEach
     void createShard() {
         shard = new ShardId("s" + ++shards);
-        admin.createShard(shard, Ledger.NAME, LossScenario.ids("n1 n2 n3"), 3, SuiteEngine.consensus());
+        admin.typed().createShard(shard, Ledger.NAME, LossScenario.ids("n1 n2 n3"), 3, SuiteEngine.consensus());
     }
 
     @AfterAll
@@ -65,7 +65,7 @@ class MemberChangesTest {
     @Test
     @RaftOnly("closes the group through a Ratis client")
     void aVoterWithAProblemIsNoneOfTheMajorityThatMustRemain() throws IOException {
-        admin.transferLeadership(shard, new NodeId("n1"));
+        admin.typed().transferLeadership(shard, new NodeId("n1"));
         HostedShard sick = replica("n3");
         Divisions.close(sick, nodes.address("n3"));
         Awaitility.await("n3 says what is wrong")
@@ -85,7 +85,7 @@ class MemberChangesTest {
 
     @Test
     void whoVotesAlreadyIsPromotedWithoutAnyEffect() {
-        admin.transferLeadership(shard, new NodeId("n2"));
+        admin.typed().transferLeadership(shard, new NodeId("n2"));
         HostedShard leader = replica("n2");
         long epoch = leader.status().epoch();
 
@@ -110,7 +110,7 @@ class MemberChangesTest {
 
         admin.addPeer(shard, nodes.address("n4"), true);
 
-        admin.transferLeadership(shard, new NodeId("n4"));
+        admin.typed().transferLeadership(shard, new NodeId("n4"));
         assertThat(replica("n4").status().leads()).isTrue();
     }
 
@@ -118,7 +118,7 @@ class MemberChangesTest {
     @Test
     void anObserverThatDoesNotAnswerGetsNoVote() throws IOException {
         ShardId lone = new ShardId("lone");
-        admin.createShard(lone, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
+        admin.typed().createShard(lone, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
         NodeId gone = new NodeId("n5");
         admin.addPeer(lone, nodes.start("n5").address(), false);
         nodes.forget("n5");
@@ -133,6 +133,6 @@ class MemberChangesTest {
                 .filteredOn(peer -> peer.role() == Role.VOTER)
                 .hasSize(1);
         admin.removePeer(lone, gone);
-        admin.removeNode(gone);
+        admin.typed().removeNode(gone);
     }
 }

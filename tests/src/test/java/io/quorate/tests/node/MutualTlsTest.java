@@ -65,7 +65,7 @@ class MutualTlsTest {
         nodes.startAll(3);
         try (ClusterAdmin admin = admin(own)) {
             admin.init(3);
-            admin.createShard(SHARD, "kv", List.of(), 3, SuiteEngine.consensus());
+            admin.typed().createShard(SHARD, "kv", List.of(), 3, SuiteEngine.consensus());
         }
     }
 
@@ -100,7 +100,7 @@ class MutualTlsTest {
         try (QuorateClient client = QuorateClient.create(config().withTls(showing(own, own)));
                 ClusterAdmin admin = admin(own)) {
             assertThat(put(client, WriteConcern.MAJORITY, LocalCluster.TIMEOUT)).isInstanceOf(Committed.class);
-            String leader = admin.leader(SHARD).path("self").asText().split("\\.")[0];
+            String leader = admin.typed().leader(SHARD).node().value();
             nodes.stop(leader);
             assertThat(put(client, WriteConcern.MAJORITY, LocalCluster.TIMEOUT)).isInstanceOf(Committed.class);
             nodes.start(leader);
@@ -148,7 +148,8 @@ class MutualTlsTest {
                     .isThrownBy(() -> admin.addPeer(SHARD, address, true))
                     .withMessageContaining(address)
                     .withMessageContaining("who signed the node's certificate is not trusted");
-            assertThat(admin.leader(SHARD).path("peers").findValuesAsText("id"))
+            assertThat(admin.typed().leader(SHARD).peers().stream()
+                            .map(peer -> peer.id().toString()))
                     .noneMatch(id -> id.startsWith(new NodeId("n4").value() + "."));
         } finally {
             nodes.forget("n4");
@@ -207,7 +208,7 @@ class MutualTlsTest {
         TlsFiles wrong = new TlsFiles(foreign.certificate(), foreign.privateKey(), own.trusted(), true);
         try (ClusterAdmin admin = new ClusterAdmin(nodes.addresses(), Optional.of(wrong), SHORT, line -> {})) {
             assertThatExceptionOfType(AdminException.class)
-                    .isThrownBy(() -> admin.leader(SHARD))
+                    .isThrownBy(() -> admin.typed().leader(SHARD))
                     .withMessageContaining("wants a certificate of the client");
         }
     }

@@ -26,9 +26,9 @@ final class Newcomers {
             throws IOException {
         String address = nodes.start(name).address();
         ShardId other = new ShardId("other");
-        admin.createShard(other, KvApplication.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
+        admin.typed().createShard(other, KvApplication.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
         admin.addPeer(other, address, true); // This makes it part of the cluster.
-        PeerId leader = PeerId.parse(admin.leader(shard).path("self").asText());
+        PeerId leader = admin.typed().leader(shard).self();
         HostedShard leading = nodes.shard(leader.node().value(), shard);
         nodes.host(name).join(leading.descriptor());
         Peer peer = new Peer(nodes.node(name).identity().peer(), address, role);

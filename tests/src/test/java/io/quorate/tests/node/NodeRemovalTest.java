@@ -7,8 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.TypedAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.SuiteEngine;
@@ -54,7 +56,7 @@ class NodeRemovalTest {
         seeds = nodes.addresses();
         admin = admin(LocalCluster.TIMEOUT);
         admin.init(3);
-        admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
+        admin.typed().createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
     }
 
     @AfterEach
@@ -76,10 +78,7 @@ class NodeRemovalTest {
 
     private Set<String> listed() {
         Set<String> names = new TreeSet<>();
-        admin.nodes()
-                .path("nodes")
-                .forEach(node -> names.add(
-                        PeerId.parse(node.path("peer").asText()).node().value()));
+        admin.typed().nodes().forEach(node -> names.add(node.peer().node().value()));
         return names;
     }
 
@@ -95,21 +94,25 @@ class NodeRemovalTest {
     void aDeadNodeIsRemovedOnceNoShardHasItAndNobodyAsksItAnyMore() throws IOException {
         admin.addPeer(SHARD, nodes.start("n4").address(), true);
         nodes.stop("n4");
-        assertRefused("STILL_MEMBER", () -> admin.removeNode(FOURTH), "shard s1;", "'quorate peers remove s1 n4'");
+        assertRefused(
+                "STILL_MEMBER", () -> admin.typed().removeNode(FOURTH), "shard s1;", "'quorate peers remove s1 n4'");
         assertThat(listed()).containsExactly("n1", "n2", "n3", "n4");
         admin.removePeer(SHARD, FOURTH);
 
-        admin.removeNode(FOURTH);
-        admin.removeNode(FOURTH);
+        admin.typed().removeNode(FOURTH);
+        admin.typed().removeNode(FOURTH);
 
         assertThat(listed()).containsExactly("n1", "n2", "n3");
         try (ClusterAdmin fresh = admin(LocalCluster.TIMEOUT)) {
-            assertThat(fresh.status()).hasSize(3).noneMatch(node -> node.has("error"));
+            TypedAdmin.Look look = fresh.typed().look();
+            assertThat(look.nodes()).hasSize(3);
+            assertThat(look.silent()).isEmpty();
         }
-        assertRefused("UNKNOWN_NODE", () -> admin.removeNode(new NodeId("n77")), "no node n77", "n1, n2, n3");
+        assertRefused("UNKNOWN_NODE", () -> admin.typed().removeNode(new NodeId("n77")), "no node n77", "n1, n2, n3");
         assertRefused(
                 "UNKNOWN_NODE",
-                () -> admin.createShard(new ShardId("s2"), Ledger.NAME, List.of(FOURTH), 1, SuiteEngine.consensus()),
+                () -> admin.typed()
+                        .createShard(new ShardId("s2"), Ledger.NAME, List.of(FOURTH), 1, SuiteEngine.consensus()),
                 "n4");
     }
 
@@ -120,7 +123,7 @@ class NodeRemovalTest {
         PeerId before = nodes.node("n4").identity().peer();
         nodes.stop("n4");
         admin.removePeer(SHARD, FOURTH);
-        admin.removeNode(FOURTH);
+        admin.typed().removeNode(FOURTH);
 
         nodes.start("n4");
         assertThat(awaitDismissed("n4")).contains(before + " was removed", "empty its data directory", "peers add");
@@ -157,10 +160,11 @@ class NodeRemovalTest {
         admin.removePeer(SHARD, FOURTH);
         // what a member keeps that was removed while it was down
         nodes.host("n4").join(nodes.shard("n1", SHARD).descriptor());
-        assertRefused("ALIVE", () -> admin.removeNode(FOURTH), "still serves s1", "quorate peers remove SHARD n4");
+        assertRefused(
+                "ALIVE", () -> admin.typed().removeNode(FOURTH), "still serves s1", "quorate peers remove SHARD n4");
 
         admin.removePeer(SHARD, FOURTH);
-        admin.removeNode(FOURTH);
+        admin.typed().removeNode(FOURTH);
 
         assertThat(awaitDismissed("n4")).contains("was removed");
         assertNotNotedAsAMember(peer, nodes.address("n4"));
@@ -170,14 +174,14 @@ class NodeRemovalTest {
     void whoWasLetInUnknownToTheMetadataIsAMemberAllTheSame() throws IOException {
         Newcomers.letIn(nodes, admin, SHARD, "n4");
         admin.removePeer(new ShardId("other"), FOURTH);
-        assertRefused("STILL_MEMBER", () -> admin.removeNode(FOURTH), "'quorate peers remove s1 n4'");
+        assertRefused("STILL_MEMBER", () -> admin.typed().removeNode(FOURTH), "'quorate peers remove s1 n4'");
         admin.removePeer(SHARD, FOURTH);
-        admin.removeNode(FOURTH);
+        admin.typed().removeNode(FOURTH);
         assertThat(listed()).doesNotContain("n4");
     }
 
     private void assertNotNotedAsAMember(PeerId peer, String address) {
-        JsonNode leader = admin.leader(SHARD);
+        JsonNode leader = AdminJson.asReceived(admin.typed().leader(SHARD));
         ObjectNode members = JsonNodeFactory.instance.objectNode();
         members.put("shard", SHARD.value())
                 .put("generation", leader.path("generation").asLong());
@@ -187,7 +191,7 @@ class NodeRemovalTest {
                 .put("id", peer.toString())
                 .put("address", address)
                 .put("role", "VOTER");
-        String metadata = admin.leader(META).path("address").asText();
+        String metadata = admin.typed().leader(META).address();
         try (AdminClient raw = new AdminClient(Optional.empty())) {
             assertRefused(
                     "REMOVED_NODE",
@@ -205,17 +209,18 @@ class NodeRemovalTest {
                 new ClusterAdmin(seeds.subList(0, 2), Optional.empty(), Duration.ofSeconds(6), said::add)) {
             assertRefused(
                     "REMOVING",
-                    () -> hasty.removeShard(SHARD),
+                    () -> hasty.typed().removeShard(SHARD),
                     "n3 still must delete it",
                     "'quorate nodes remove NODE'");
         }
-        assertRefused("STILL_MEMBER", () -> admin.removeNode(THIRD), "shard meta;", "'quorate peers remove meta n3'");
+        assertRefused(
+                "STILL_MEMBER", () -> admin.typed().removeNode(THIRD), "shard meta;", "'quorate peers remove meta n3'");
         admin.removePeer(META, THIRD);
 
-        admin.removeNode(THIRD);
-        admin.removeShard(SHARD);
+        admin.typed().removeNode(THIRD);
+        admin.typed().removeShard(SHARD);
 
-        assertThat(admin.shards().path("shards")).hasSize(1);
+        assertThat(admin.typed().shards()).hasSize(1);
         assertThat(listed()).containsExactly("n1", "n2");
         nodes.start("n3");
         assertThat(awaitDismissed("n3")).contains("was removed from the cluster", "quorate salvage list");

@@ -2,10 +2,11 @@ package io.quorate.tests.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.ReplicaResult;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
@@ -56,11 +57,12 @@ final class Orders {
 
     static void assertEqualDigests(ClusterAdmin admin, int voters) {
         Awaitility.await("equal digests").atMost(LocalCluster.TIMEOUT).until(() -> {
-            Map<String, JsonNode> digests = admin.digests(SHARD);
+            Map<String, ReplicaResult<Digest>> digests = admin.typed().digests(SHARD);
             return digests.size() == voters
-                    && digests.values().stream().noneMatch(digest -> digest.has("error"))
                     && digests.values().stream()
-                                    .map(digest -> digest.path("lsn") + " " + digest.path("sha256"))
+                            .noneMatch(digest -> digest.error().isPresent())
+                    && digests.values().stream()
+                                    .map(digest -> digest.reply().map(it -> it.lsn() + " " + it.sha256()))
                                     .collect(Collectors.toSet())
                                     .size()
                             == 1;

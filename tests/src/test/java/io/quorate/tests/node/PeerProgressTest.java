@@ -64,7 +64,7 @@ class PeerProgressTest {
                     ClusterAdmin another = new ClusterAdmin(
                             nodes.addresses(), Optional.empty(), LocalCluster.TIMEOUT, toldAgain::add)) {
                 admin.init(1);
-                admin.createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1, Partition.engine());
+                admin.typed().createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1, Partition.engine());
                 partition.isolate(nodes.node("n2").identity().peer().toString());
                 CompletableFuture<Void> added =
                         CompletableFuture.runAsync(() -> admin.addPeer(SHARD, nodes.address("n2"), true));
@@ -81,7 +81,7 @@ class PeerProgressTest {
                 partition.heal();
                 added.join();
                 repeated.join();
-                assertThat(admin.leader(SHARD).path("peers")).hasSize(2);
+                assertThat(admin.typed().leader(SHARD).peers()).hasSize(2);
             }
         }
     }
@@ -95,7 +95,7 @@ class PeerProgressTest {
             try (ClusterAdmin admin = nodes.admin();
                     ClusterAdmin hasty = new ClusterAdmin(nodes.addresses(), Optional.empty(), BRIEF, line -> {})) {
                 admin.init(1);
-                admin.createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1, Partition.engine());
+                admin.typed().createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1, Partition.engine());
                 HostedShard leader = nodes.shard("n1", SHARD);
                 for (int i = 0; i < ENTRIES; i++) {
                     leader.append(

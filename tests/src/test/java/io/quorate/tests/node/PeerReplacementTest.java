@@ -64,7 +64,7 @@ class PeerReplacementTest {
 
     private static ShardId create(String name, Consensus engine, NodeId... voters) {
         ShardId shard = new ShardId(name + "-" + engine.engine());
-        admin.createShard(shard, KvApplication.NAME, List.of(voters), voters.length, engine);
+        admin.typed().createShard(shard, KvApplication.NAME, List.of(voters), voters.length, engine);
         return shard;
     }
 
@@ -135,7 +135,7 @@ class PeerReplacementTest {
             admin.replacePeer(shard, dead, nodes.address("n4"));
             assertVoters(shard, N1, N2, N4);
         }
-        assertThat(admin.removeNode(dead).path("state").asText()).isEqualTo("REMOVED");
+        assertThat(admin.typed().removeNode(dead).isRegistered()).isFalse();
     }
 
     @Test

@@ -2,9 +2,10 @@ package io.quorate.tests.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.ReplicaResult;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
@@ -51,7 +52,7 @@ abstract class PoisonedShard {
         nodes.startAll(3);
         try (ClusterAdmin admin = nodes.admin()) {
             admin.init(3);
-            admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
+            admin.typed().createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
         }
     }
 
@@ -85,10 +86,10 @@ abstract class PoisonedShard {
                     for (String node : members) {
                         assertThat(replica(node).status().applied()).isGreaterThanOrEqualTo(atLeast);
                     }
-                    Map<String, JsonNode> digests = admin.digests(SHARD);
+                    Map<String, ReplicaResult<Digest>> digests = admin.typed().digests(SHARD);
                     assertThat(digests.keySet()).containsExactly(members);
                     assertThat(digests.values().stream()
-                                    .map(digest -> digest.path("lsn") + " " + digest.path("sha256"))
+                                    .map(digest -> digest.reply().map(it -> it.lsn() + " " + it.sha256()))
                                     .collect(Collectors.toSet()))
                             .as(digests.toString())
                             .hasSize(1);

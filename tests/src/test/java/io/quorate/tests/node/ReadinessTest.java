@@ -67,7 +67,7 @@ class ReadinessTest {
         nodes.startAll(3);
         try (ClusterAdmin admin = nodes.admin()) {
             admin.init(3);
-            admin.createShard(SHARD, Ledger.NAME, List.of(), 3, Partition.engine());
+            admin.typed().createShard(SHARD, Ledger.NAME, List.of(), 3, Partition.engine());
         }
         List.of("n1", "n2", "n3").forEach(this::awaitReady);
     }

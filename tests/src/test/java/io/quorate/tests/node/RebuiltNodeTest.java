@@ -60,7 +60,7 @@ class RebuiltNodeTest {
             try (ClusterAdmin admin = nodes.admin();
                     QuorateClient client = nodes.client()) {
                 admin.init(3);
-                admin.createShard(SHARD, "kv", List.of(), 3, SuiteEngine.consensus());
+                admin.typed().createShard(SHARD, "kv", List.of(), 3, SuiteEngine.consensus());
                 Orders.putAll(client, KEYS);
                 Orders.assertEqualDigests(admin, 3);
                 PeerId before = nodes.node("n3").identity().peer();
@@ -88,7 +88,8 @@ class RebuiltNodeTest {
                             assertThat(refused.getMessage())
                                     .contains("earlier incarnation", before.toString(), "peers remove");
                         });
-                assertThat(admin.leader(SHARD).path("peers").findValuesAsText("id"))
+                assertThat(admin.typed().leader(SHARD).peers().stream()
+                                .map(peer -> peer.id().toString()))
                         .contains(before.toString())
                         .doesNotContain(after.toString());
                 Orders.rebuild(admin, "n3", address);

@@ -45,7 +45,7 @@ class RecoveryTransferTest {
         admin = nodes.admin();
         nodes.start(2);
         for (ShardId shard : shards) {
-            admin.createShard(shard, KvApplication.NAME, List.of(N1), 1, Consensus.of(shard.value()));
+            admin.typed().createShard(shard, KvApplication.NAME, List.of(N1), 1, Consensus.of(shard.value()));
             admin.addPeer(shard, nodes.address(2), Role.OBSERVER);
             nodes.run("kv put " + shard + " paid yes");
             await().atMost(LocalCluster.TIMEOUT)

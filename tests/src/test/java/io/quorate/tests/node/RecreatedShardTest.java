@@ -45,13 +45,13 @@ class RecreatedShardTest {
                     QuorateClient oldClient = nodes.client();
                     QuorateClient newClient = nodes.client()) {
                 admin.init(1);
-                admin.createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
+                admin.typed().createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
                 KvClient then = KvClient.of(oldClient.shard(SHARD));
                 for (int i = 0; i < 3; i++) {
                     put(then, "former " + i);
                 }
-                admin.removeShard(SHARD);
-                admin.createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
+                admin.typed().removeShard(SHARD);
+                admin.typed().createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
                 KvClient now = KvClient.of(newClient.shard(SHARD));
                 for (int i = 0; i < 3; i++) {
                     put(now, "present " + i);

@@ -3,7 +3,6 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
@@ -11,6 +10,7 @@ import io.quorate.tests.cluster.Ledger;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
@@ -58,9 +58,10 @@ class RepeatedCallsTest {
                             .containsKey(N4);
                     admin.addPeer(shard, fourth, true);
                     admin.removePeer(shard, N3);
-                    assertThat(admin.checkpoint(shard).values()).allMatch(answer -> answer.has("lsn"));
+                    assertThat(admin.typed().checkpoint(shard).values())
+                            .allMatch(answer -> answer.reply().isPresent());
                 }
-                admin.removeNode(N3);
+                admin.typed().removeNode(N3);
             }
             assertThat(printed).noneMatch(line -> line.contains("closed on this node"));
 
@@ -91,30 +92,29 @@ class RepeatedCallsTest {
 
     private static ShardId create(ClusterAdmin admin, Consensus engine) {
         ShardId shard = new ShardId(engine.engine());
-        admin.createShard(shard, "kv", List.of(N1, new NodeId("n2"), N3), 3, engine);
+        admin.typed().createShard(shard, "kv", List.of(N1, new NodeId("n2"), N3), 3, engine);
         return shard;
     }
 
     private static void repeatWithoutTheFourthNode(ClusterAdmin admin, ShardId shard) {
         admin.promotePeer(shard, N4);
-        assertThat(admin.upgradeShard(shard, OptionalInt.empty(), false)
-                        .path("raised")
-                        .asBoolean())
+        assertThat(admin.typed().upgradeShard(shard, OptionalInt.empty(), false).raised())
                 .isFalse();
-        long lsn = admin.changeSlot(shard, SlotCommand.of(SlotCommand.Operation.CREATE, "first"))
-                .path("lsn")
-                .asLong();
+        long lsn = admin.typed()
+                .changeSlot(shard, SlotCommand.of(SlotCommand.Operation.CREATE, "first"))
+                .lsn()
+                .value();
         SlotCommand second = new SlotCommand(SlotCommand.Operation.CREATE, "second", new Lsn(lsn + 1), 0);
         List<Runnable> calls = List.of(
-                () -> admin.changeSlot(shard, second),
-                () -> admin.placeNode(N4, "east"),
-                () -> admin.demoteShard(shard),
-                () -> admin.promoteStandby(shard));
+                () -> admin.typed().changeSlot(shard, second),
+                () -> admin.typed().placeNode(N4, "east"),
+                () -> admin.typed().demoteShard(shard),
+                () -> admin.typed().promoteStandby(shard));
         for (Runnable call : calls) {
             call.run();
-            JsonNode history = admin.leader(shard).get("history");
+            Optional<Bytes> history = admin.typed().leader(shard).history();
             call.run();
-            assertThat(admin.leader(shard).path("history")).isEqualTo(history);
+            assertThat(admin.typed().leader(shard).history()).isPresent().isEqualTo(history);
         }
     }
 }

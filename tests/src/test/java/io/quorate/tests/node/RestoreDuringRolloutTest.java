@@ -149,7 +149,7 @@ class RestoreDuringRolloutTest {
         startAndUpgrade(consensus, ownState);
         Backups backups = Backups.in(directory.resolve("backups"));
         backups.create(admin);
-        admin.removeShard(SHARD);
+        admin.typed().removeShard(SHARD);
 
         backups.restore(admin, Optional.empty(), new RestoreOptions(List.of(SHARD), true, false, false));
 

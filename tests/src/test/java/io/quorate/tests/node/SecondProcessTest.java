@@ -50,7 +50,7 @@ class SecondProcessTest {
         nodes.startAll(3);
         try (ClusterAdmin admin = nodes.admin()) {
             admin.init(3);
-            admin.createShard(SHARD, KvApplication.NAME, List.of(), 3, SuiteEngine.consensus());
+            admin.typed().createShard(SHARD, KvApplication.NAME, List.of(), 3, SuiteEngine.consensus());
         }
         append("before");
     }

@@ -53,7 +53,7 @@ class ShardEnginesTest {
         nodes.start("n2");
         admin = nodes.admin();
         admin.init(1);
-        admin.createShard(ALONE, LogApplication.NAME, List.of(N1), 1, SOLO);
+        admin.typed().createShard(ALONE, LogApplication.NAME, List.of(N1), 1, SOLO);
     }
 
     @AfterAll
@@ -67,7 +67,9 @@ class ShardEnginesTest {
             assertThat(refusal.error()).as(refusal.getMessage()).isEqualTo(error);
             assertThat(refusal.getMessage()).contains(why);
         });
-        assertThat(admin.shards().findValuesAsText("shard")).doesNotContain(NEVER.value());
+        assertThat(admin.typed().shards().stream()
+                        .map(info -> info.descriptor().shard().value()))
+                .doesNotContain(NEVER.value());
     }
 
     private static Step.Create creation(ShardId shard, Map<NodeId, Role> members) {
@@ -82,7 +84,7 @@ class ShardEnginesTest {
                     .isInstanceOf(AppendOutcome.Committed.class);
         }
         assertThat(admin.find(ALONE).consensus()).isEqualTo(SOLO);
-        assertThat(admin.leader(ALONE).path("consensus").asText()).isEqualTo("solo");
+        assertThat(admin.typed().leader(ALONE).consensus()).isEqualTo("solo");
         assertThat(admin.topology().look().topology().shards().get(ALONE).consensus())
                 .contains(SOLO);
         assertThat(admin.find(ShardId.METADATA).consensus()).isEqualTo(Consensus.RAFT);
@@ -90,26 +92,29 @@ class ShardEnginesTest {
 
     @Test
     void aCreationIsRepeatedOnlyWithTheSameEngine() {
-        assertThat(admin.createShard(ALONE, LogApplication.NAME, List.of(), 1, SOLO)
-                        .at("/descriptor/consensus")
-                        .asText())
-                .isEqualTo("solo");
-        assertRefused("EXISTS", () -> admin.createShard(ALONE, LogApplication.NAME, List.of(), 1), "engine solo");
-        assertRefused("EXISTS", () -> admin.createShard(ShardId.METADATA, "kv", List.of(), 1, SOLO), "engine raft");
+        assertThat(admin.typed()
+                        .createShard(ALONE, LogApplication.NAME, List.of(), 1, SOLO)
+                        .descriptor()
+                        .consensus())
+                .isEqualTo(SOLO);
+        assertRefused(
+                "EXISTS", () -> admin.typed().createShard(ALONE, LogApplication.NAME, List.of(), 1), "engine solo");
+        assertRefused(
+                "EXISTS", () -> admin.typed().createShard(ShardId.METADATA, "kv", List.of(), 1, SOLO), "engine raft");
     }
 
     @Test
     void whatAMemberCannotRunIsRefusedBeforeItIsRecorded() {
         assertRefused(
                 "REFUSED",
-                () -> admin.createShard(NEVER, "kv", List.of(N2), 1, Consensus.of("zab")),
+                () -> admin.typed().createShard(NEVER, "kv", List.of(N2), 1, Consensus.of("zab")),
                 "node n2",
                 "'zab'",
                 "solo");
-        assertRefused("REFUSED", () -> admin.createStandby(NEVER, "kv", List.of(), 2, SOLO), "'solo'");
+        assertRefused("REFUSED", () -> admin.typed().createStandby(NEVER, "kv", List.of(), 2, SOLO), "'solo'");
         assertRefused(
                 "INVALID",
-                () -> admin.createShard(NEVER, "kv", List.of(), 1, Consensus.RAFT.with(Consensus.CODING, "2")),
+                () -> admin.typed().createShard(NEVER, "kv", List.of(), 1, Consensus.RAFT.with(Consensus.CODING, "2")),
                 "takes no options");
     }
 
@@ -135,7 +140,7 @@ class ShardEnginesTest {
     void aCommandOfTheFirstReleaseCannotAddAPeerAndItsReplicaIsReplaced() {
         ShardId shard = new ShardId("stray");
         Consensus paxos = Consensus.of("paxos");
-        admin.createShard(shard, "kv", List.of(N1), 1, paxos);
+        admin.typed().createShard(shard, "kv", List.of(N1), 1, paxos);
         ShardDescriptor real = admin.find(shard);
         Peer peer = new Peer(nodes.node("n2").identity().peer(), nodes.address("n2"), Role.OBSERVER);
         try (AdminClient raw = new AdminClient(Optional.empty())) {

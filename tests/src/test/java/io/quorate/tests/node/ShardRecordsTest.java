@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
@@ -13,7 +14,6 @@ import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.Replicas;
 import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
-import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -41,7 +41,7 @@ class ShardRecordsTest {
     Path directory;
 
     private static Optional<JsonNode> record(ClusterAdmin admin) {
-        for (JsonNode record : admin.shards().path("shards")) {
+        for (JsonNode record : AdminJson.asReceived(admin.typed().shards())) {
             if (record.path("descriptor").path("shard").asText().equals(SHARD.value())) {
                 return Optional.of(record);
             }
@@ -56,14 +56,14 @@ class ShardRecordsTest {
     }
 
     private static String metadataLeader(ClusterAdmin admin) {
-        return PeerId.parse(admin.leader(META).path("self").asText()).node().value();
+        return admin.typed().leader(META).node().value();
     }
 
     /** The metadata's leader is gone for good, as far as this is concerned: another one leads. */
     private static void changeMetadataLeader(ClusterAdmin admin, String heir) {
         String before = metadataLeader(admin);
         assertThat(heir).isNotEqualTo(before);
-        admin.transferLeadership(META, new NodeId(heir));
+        admin.typed().transferLeadership(META, new NodeId(heir));
         assertThat(metadataLeader(admin)).isEqualTo(heir);
     }
 
@@ -97,15 +97,16 @@ class ShardRecordsTest {
             nodes.startAll(3);
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
-                admin.transferLeadership(META, new NodeId("n1"));
+                admin.typed().transferLeadership(META, new NodeId("n1"));
                 nodes.stop("n3");
                 try (ClusterAdmin hasty = hasty(nodes)) {
-                    assertThatThrownBy(() -> hasty.createShard(
-                                    SHARD,
-                                    Ledger.NAME,
-                                    List.of(new NodeId("n2"), new NodeId("n3")),
-                                    2,
-                                    SuiteEngine.consensus()))
+                    assertThatThrownBy(() -> hasty.typed()
+                                    .createShard(
+                                            SHARD,
+                                            Ledger.NAME,
+                                            List.of(new NodeId("n2"), new NodeId("n3")),
+                                            2,
+                                            SuiteEngine.consensus()))
                             .isInstanceOf(AdminException.class);
                 }
                 Awaitility.await("n2 has opened it")
@@ -138,7 +139,7 @@ class ShardRecordsTest {
             changeMetadataLeader(admin, "n1");
         }
         nodes.stop("n3");
-        admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
+        admin.typed().createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
         Awaitility.await("a majority has founded it")
                 .atMost(LocalCluster.TIMEOUT)
                 .until(() -> record(admin)
@@ -146,7 +147,7 @@ class ShardRecordsTest {
                         .isPresent());
         assertThat(done(admin)).as("n3 was asked and did not answer").containsExactly("n1", "n2");
         append(nodes, "without n3");
-        admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
+        admin.typed().createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
         assertThat(done(admin)).as("asked again, it is the same shard").containsExactly("n1", "n2");
     }
 
@@ -174,8 +175,9 @@ class ShardRecordsTest {
         }
         nodes.stop("n3");
         try (ClusterAdmin hasty = hasty(nodes)) {
-            assertThatThrownBy(() -> hasty.removeShard(SHARD)).isInstanceOf(AdminException.class);
-            assertThatThrownBy(() -> hasty.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus()))
+            assertThatThrownBy(() -> hasty.typed().removeShard(SHARD)).isInstanceOf(AdminException.class);
+            assertThatThrownBy(
+                            () -> hasty.typed().createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus()))
                     .as("its name is not free yet")
                     .isInstanceOf(AdminException.class)
                     .hasMessageContaining("being removed");
@@ -195,8 +197,8 @@ class ShardRecordsTest {
                 .until(() -> record(admin).isEmpty());
         assertThat(group).doesNotExist();
         assertThat(nodes.host("n3").find(SHARD)).isEmpty();
-        admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
-        assertThat(admin.leader(SHARD).path("generation").asLong())
+        admin.typed().createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
+        assertThat(admin.typed().leader(SHARD).generation().value())
                 .as("another life")
                 .isEqualTo(2);
         append(nodes, "again");

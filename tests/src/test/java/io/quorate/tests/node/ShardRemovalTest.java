@@ -41,24 +41,25 @@ class ShardRemovalTest {
             nodes.startAll(3);
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
-                admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
+                admin.typed().createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
                 HostedShard fourth = Newcomers.letIn(nodes, admin, SHARD, "n4");
                 Path group = Replicas.directory(directory.resolve("n4"), fourth.descriptor());
                 assertThat(group).exists();
 
-                admin.removeShard(SHARD);
+                admin.typed().removeShard(SHARD);
 
                 assertThat(nodes.host("n4").find(SHARD)).isEmpty();
                 assertThat(group).doesNotExist();
-                admin.createShard(SHARD, Ledger.NAME, List.of(), 4, SuiteEngine.consensus());
-                assertThat(admin.leader(SHARD).path("generation").asLong()).isEqualTo(2);
-                admin.removeShard(SHARD);
-                admin.removeShard(SHARD);
+                admin.typed().createShard(SHARD, Ledger.NAME, List.of(), 4, SuiteEngine.consensus());
+                assertThat(admin.typed().leader(SHARD).generation().value()).isEqualTo(2);
+                admin.typed().removeShard(SHARD);
+                admin.typed().removeShard(SHARD);
 
-                assertThatThrownBy(() -> admin.removeShard(new ShardId("nothing")))
+                assertThatThrownBy(() -> admin.typed().removeShard(new ShardId("nothing")))
                         .isInstanceOfSatisfying(
                                 AdminException.class, e -> assertThat(e.error()).isEqualTo("UNKNOWN_SHARD"));
-                assertThatThrownBy(() -> admin.createShard(SHARD, "nonsense", List.of(), 3, SuiteEngine.consensus()))
+                assertThatThrownBy(() ->
+                                admin.typed().createShard(SHARD, "nonsense", List.of(), 3, SuiteEngine.consensus()))
                         .isInstanceOf(AdminException.class)
                         .hasMessageContainingAll("nonsense", "kv");
                 assertAShardWithoutALeaderIsCheckedFirst(nodes, admin);
@@ -67,10 +68,14 @@ class ShardRemovalTest {
     }
 
     private void assertAShardWithoutALeaderIsCheckedFirst(LocalCluster nodes, ClusterAdmin admin) throws IOException {
-        admin.createShard(SHARD, Ledger.NAME, List.of(new NodeId("n3"), new NodeId("n4")), 2, SuiteEngine.consensus());
+        admin.typed()
+                .createShard(
+                        SHARD, Ledger.NAME, List.of(new NodeId("n3"), new NodeId("n4")), 2, SuiteEngine.consensus());
         Map.of("billing", "", "spare", nodes.address("n4"), "archive", "archive:" + directory.resolve("archive"))
-                .forEach((slot, target) -> admin.changeSlot(
-                        SHARD, new SlotCommand(SlotCommand.Operation.CREATE, slot, Lsn.ZERO, 0, target, false)));
+                .forEach((slot, target) -> admin.typed()
+                        .changeSlot(
+                                SHARD,
+                                new SlotCommand(SlotCommand.Operation.CREATE, slot, Lsn.ZERO, 0, target, false)));
         HostedShard survivor = nodes.host("n3").find(SHARD).orElseThrow();
         await().atMost(LocalCluster.TIMEOUT).until(() -> survivor.slots().size() == 3);
         nodes.stop("n4");
@@ -78,7 +83,7 @@ class ShardRemovalTest {
 
         try (ClusterAdmin hasty =
                 new ClusterAdmin(List.of(nodes.address("n1")), Optional.empty(), Duration.ofSeconds(3), line -> {})) {
-            assertThatThrownBy(() -> hasty.removeShard(SHARD))
+            assertThatThrownBy(() -> hasty.typed().removeShard(SHARD))
                     .hasMessageContainingAll(
                             "is not removed", "slot 'billing'", "standby 'spare'", "striped files", "the archive at");
         }

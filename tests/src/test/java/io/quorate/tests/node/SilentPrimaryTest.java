@@ -56,9 +56,9 @@ class SilentPrimaryTest {
     }
 
     private static void follow(ClusterAdmin primary, ClusterAdmin standby, String address, ShardId shard) {
-        primary.createShard(shard, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
-        standby.createStandby(shard, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
-        primary.changeSlot(shard, new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, address, true));
+        primary.typed().createShard(shard, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
+        standby.typed().createStandby(shard, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
+        primary.typed().changeSlot(shard, new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, address, true));
     }
 
     private static CompletableFuture<AppendOutcome> put(HostedShard shard, int key, Duration timeout) {
@@ -104,7 +104,7 @@ class SilentPrimaryTest {
                 await("it hears of its primary")
                         .atMost(PATIENCE)
                         .until(() -> detached.shipping().silence().isPresent());
-                primary.changeSlot(DETACHED, SlotCommand.of(Operation.DROP, SLOT));
+                primary.typed().changeSlot(DETACHED, SlotCommand.of(Operation.DROP, SLOT));
                 await("it is told that nothing more comes")
                         .atMost(PATIENCE)
                         .until(() -> detached.shipping().silence().isEmpty());

@@ -10,6 +10,7 @@ import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -44,10 +45,11 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class SkipEntryTest extends PoisonedShard {
     private static void assertRefused(ClusterAdmin admin, Lsn lsn, String... why) {
-        assertThatThrownBy(() -> admin.skipEntry(SHARD, lsn)).isInstanceOfSatisfying(AdminException.class, refusal -> {
-            assertThat(refusal.error()).isEqualTo("REFUSED");
-            assertThat(refusal.getMessage()).contains(why);
-        });
+        assertThatThrownBy(() -> admin.typed().skipEntry(SHARD, lsn))
+                .isInstanceOfSatisfying(AdminException.class, refusal -> {
+                    assertThat(refusal.error()).isEqualTo("REFUSED");
+                    assertThat(refusal.getMessage()).contains(why);
+                });
     }
 
     private String kept(String node, Lsn lsn) {
@@ -75,8 +77,8 @@ class SkipEntryTest extends PoisonedShard {
             nodes.start("n3");
             awaitParkedAt("n3", poison);
 
-            admin.skipEntry(SHARD, poison);
-            admin.skipEntry(SHARD, poison);
+            admin.typed().skipEntry(SHARD, poison);
+            admin.typed().skipEntry(SHARD, poison);
             assertThat(unanswered.join()).isEqualTo(new Committed(poison, ApplyResult.SKIPPED));
             Lsn last = commit(ledger, "good again");
             assertEqualDigests(admin, last, "n1", "n2", "n3");
@@ -151,7 +153,7 @@ class SkipEntryTest extends PoisonedShard {
                 awaitParkedAt(node, poison);
             }
 
-            admin.skipEntry(SHARD, poison);
+            admin.typed().skipEntry(SHARD, poison);
 
             Lsn last = commit(client.shard(SHARD), "good again");
             assertEqualDigests(admin, last, "n1", "n2", "n3", "n4");
@@ -169,11 +171,11 @@ class SkipEntryTest extends PoisonedShard {
             for (String node : List.of("n1", "n2", "n3")) {
                 awaitParkedAt(node, poison);
             }
-            admin.skipEntry(SHARD, poison);
+            admin.typed().skipEntry(SHARD, poison);
             HostedShard fourth = Newcomers.letIn(nodes, admin, SHARD, "n4");
             UUID group = fourth.descriptor().groupId();
             assertThat(skipsKnownTo(nodes.node("n4"), group)).isEmpty();
-            JsonNode leader = admin.leader(SHARD);
+            JsonNode leader = AdminJson.asReceived(admin.typed().leader(SHARD));
             ObjectNode untold = JsonNodeFactory.instance.objectNode().put("shard", SHARD.value());
             DescriptorJson.putConsensus(untold, SuiteEngine.consensus());
             untold.set("peer", leader.path("peers").get(0));
@@ -224,7 +226,7 @@ class SkipEntryTest extends PoisonedShard {
             Lsn last = commit(ledger, "good");
             assertEqualDigests(admin, last, "n1", "n2", "n3");
             assertThat(kept("n1", poison)).isEqualTo("poison 1");
-            admin.transferLeadership(SHARD, new NodeId("n1"));
+            admin.typed().transferLeadership(SHARD, new NodeId("n1"));
         }
     }
 

@@ -3,7 +3,6 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.verdict.Advice;
@@ -21,7 +20,6 @@ import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +31,7 @@ class SkipWithoutTest extends PoisonedShard {
     private static final NodeId THIRD = new NodeId("n3");
 
     private static void assertRefused(ClusterAdmin admin, ShardId shard, Lsn lsn, Set<NodeId> without, String... why) {
-        assertThatThrownBy(() -> admin.skipEntry(shard, lsn, without))
+        assertThatThrownBy(() -> admin.typed().skipEntry(shard, lsn, without))
                 .isInstanceOfSatisfying(AdminException.class, refusal -> {
                     assertThat(refusal.error()).as(refusal.getMessage()).isEqualTo("REFUSED");
                     assertThat(refusal.getMessage()).contains(why);
@@ -41,9 +39,8 @@ class SkipWithoutTest extends PoisonedShard {
     }
 
     private static List<String> members(ClusterAdmin admin) {
-        JsonNode peers = admin.leader(SHARD).path("peers");
-        return StreamSupport.stream(peers.spliterator(), false)
-                .map(peer -> peer.path("id").asText().split("\\.")[0])
+        return admin.typed().leader(SHARD).peers().stream()
+                .map(peer -> peer.id().node().value())
                 .sorted()
                 .toList();
     }
@@ -69,8 +66,8 @@ class SkipWithoutTest extends PoisonedShard {
                     .endsWith("`quorate shards skip " + SHARD + " --lsn " + poison
                             + " --without n3` (may give up data).");
 
-            admin.skipEntry(SHARD, poison, Set.of(THIRD));
-            admin.skipEntry(SHARD, poison);
+            admin.typed().skipEntry(SHARD, poison, Set.of(THIRD));
+            admin.typed().skipEntry(SHARD, poison);
 
             Lsn last = commit(client.shard(SHARD), "good again");
             assertThat(members(admin)).containsExactly("n1", "n2");
@@ -92,7 +89,7 @@ class SkipWithoutTest extends PoisonedShard {
             for (String node : List.of("n1", "n2", "n3")) {
                 awaitParkedAt(node, poison);
             }
-            admin.skipEntry(SHARD, poison, Set.of(SECOND));
+            admin.typed().skipEntry(SHARD, poison, Set.of(SECOND));
             assertThat(members(admin)).containsExactly("n1", "n2", "n3");
         }
     }
@@ -103,7 +100,7 @@ class SkipWithoutTest extends PoisonedShard {
         poisoned.addAll(List.of("n1", "n4"));
         try (ClusterAdmin admin = nodes.admin();
                 QuorateClient client = nodes.client()) {
-            admin.createShard(pair, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
+            admin.typed().createShard(pair, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
             admin.addPeer(pair, nodes.start("n4").address(), true);
             Lsn poison = commit(client.shard(pair), "good").next();
             client.shard(pair).append(Bytes.utf8("poison 1"));

@@ -88,7 +88,7 @@ class SleepingNodeTest {
             cluster.admin.addPeer(shard, cluster.nodes.address("n1"), true);
             cluster.admin.removePeer(shard, SLEEPER);
         }
-        recreated.forEach(cluster.admin::removeShard);
+        recreated.forEach(cluster.admin.typed()::removeShard);
         createOnEachEngine("again-", "n1");
         cluster.stop("n2");
         Files.move(directory.resolve("n2"), directory.resolve("discarded"));
@@ -118,7 +118,7 @@ class SleepingNodeTest {
         ShardId shard = cluster.create("gossip", Consensus.GOSSIP, "n2 n1");
         cluster.stop("n2");
         cluster.admin.removePeer(shard, SLEEPER);
-        cluster.admin.removeNode(SLEEPER);
+        cluster.admin.typed().removeNode(SLEEPER);
         cluster.stop("n1");
         cluster.start("n2");
         put("n2", shard, "alone");

@@ -48,7 +48,7 @@ class SoleSurvivorTest {
             ShardId gone = cluster.create("gone", Consensus.RAFT, "n2 n3");
             for (ShardId shard : ordered) {
                 cluster.put(shard, 0, 2, "n1");
-                cluster.admin.checkpoint(shard);
+                cluster.admin.typed().checkpoint(shard);
                 cluster.put(shard, 2, 5, "n1");
             }
             ShardId late = loseTheOthersAfterChangesThatTheSurvivorsMetadataLacks(cluster, gossip);
@@ -82,8 +82,9 @@ class SoleSurvivorTest {
                     .as("above all rosters of the lost metadata")
                     .isGreaterThan(1_000_000);
             cluster.put(gossip, 0, 1, "n1");
-            cluster.admin.removeShard(gone);
-            assertThat(cluster.admin.shards().findValuesAsText("shard"))
+            cluster.admin.typed().removeShard(gone);
+            assertThat(cluster.admin.typed().shards().stream()
+                            .map(info -> info.descriptor().shard().value()))
                     .containsExactlyInAnyOrder("meta", "raft", "paxos", "gossip", "late");
             assertThat(cluster.recover("n2 n3", line -> {}).plan().shards())
                     .allMatch(shard -> shard.treatment() == Treatment.NONE);
@@ -155,7 +156,7 @@ class SoleSurvivorTest {
 
     private static ShardId loseTheOthersAfterChangesThatTheSurvivorsMetadataLacks(LossScenario cluster, ShardId gossip)
             throws IOException {
-        cluster.admin.transferLeadership(ShardId.METADATA, new NodeId("n2"));
+        cluster.admin.typed().transferLeadership(ShardId.METADATA, new NodeId("n2"));
         cluster.awaitCaughtUp(ShardId.METADATA, "n1");
         try (Partition partition = new Partition()) {
             LogStatus before = cluster.status("n1", ShardId.METADATA);
@@ -185,7 +186,7 @@ class SoleSurvivorTest {
             } catch (Crash crash) {
                 String step = steps.get(steps.size() - 1);
                 if (step.startsWith("recording")) {
-                    cluster.admin.leader(ShardId.METADATA);
+                    cluster.admin.typed().leader(ShardId.METADATA);
                     MetadataShard metadata = new MetadataShard(
                             cluster.host("n1").find(ShardId.METADATA).orElseThrow());
                     Awaitility.await()

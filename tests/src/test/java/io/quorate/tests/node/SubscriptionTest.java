@@ -60,8 +60,8 @@ class SubscriptionTest {
             nodes.start("n1");
             admin = nodes.admin();
             admin.init(1);
-            admin.createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
-            admin.changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, SLOT));
+            admin.typed().createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
+            admin.typed().changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, SLOT));
             client = nodes.client();
             kv = KvClient.of(client.shard(SHARD));
         }
@@ -75,7 +75,7 @@ class SubscriptionTest {
         }
 
         long confirmed() {
-            return admin.slots(SHARD).at("/slots/0/confirmed").asLong();
+            return admin.typed().slots(SHARD).get(0).confirmed();
         }
 
         void restart() throws IOException {
@@ -287,8 +287,11 @@ class SubscriptionTest {
     void slotsGoWithTheirShardAndASubscriberIsGivenNothingOfAnotherOfThatName() throws IOException {
         try (Side a = new Side("a")) {
             Map.of("removed-standby", "127.0.0.1:1", "removed-archive", "archive:" + directory.resolve("archive"))
-                    .forEach((slot, target) -> a.admin.changeSlot(
-                            SHARD, new SlotCommand(SlotCommand.Operation.CREATE, slot, Lsn.ZERO, 0, target, false)));
+                    .forEach((slot, target) -> a.admin
+                            .typed()
+                            .changeSlot(
+                                    SHARD,
+                                    new SlotCommand(SlotCommand.Operation.CREATE, slot, Lsn.ZERO, 0, target, false)));
             List<LogEntry> given = new ArrayList<>();
             Subscriber subscriber = (entries, upTo) -> given.addAll(entries);
             Subscription subscription = new Subscription(a.admin, SHARD, SLOT, entry -> true, subscriber);
@@ -297,7 +300,7 @@ class SubscriptionTest {
                     directory.resolve("a/n1/committed/" + a.admin.find(SHARD).groupId());
             await().atMost(LocalCluster.TIMEOUT).until(() -> sendersOfTheRemoved() == 2 && Files.exists(kept));
 
-            a.admin.removeShard(SHARD);
+            a.admin.typed().removeShard(SHARD);
 
             assertThatThrownBy(subscription::deliver)
                     .isInstanceOfSatisfying(
@@ -305,10 +308,10 @@ class SubscriptionTest {
                     .hasMessageContaining("s1");
             await().atMost(LocalCluster.TIMEOUT).until(() -> sendersOfTheRemoved() == 0 && !Files.exists(kept));
 
-            a.admin.createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
+            a.admin.typed().createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
             List.of("1", "2", "3").forEach(value -> a.put("present", value));
 
-            assertThat(a.admin.slots(SHARD).path("slots")).isEmpty();
+            assertThat(a.admin.typed().slots(SHARD)).isEmpty();
             assertThatThrownBy(() -> a.deliver(subscriber, new Lsn(1))).hasMessage("shard s1 has no slot reader");
             assertThatThrownBy(subscription::deliver).hasMessageContaining("was removed with its slots");
             assertThat(given).isEmpty();

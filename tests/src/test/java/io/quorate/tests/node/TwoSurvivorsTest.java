@@ -50,7 +50,9 @@ class TwoSurvivorsTest {
                 withN2(Role.OBSERVER, "only-observed", Consensus.RAFT, "n3"),
                 withN2(Role.WITNESS, "witnessed", Consensus.RAFT, "n3 n4 n1"));
         withN2(Role.WITNESS, "only-witnessed", Consensus.RAFT, "n3 n4");
-        cluster.admin.createStandby(new ShardId("standby"), KvApplication.NAME, LossScenario.ids("n1 n3 n4"), 3);
+        cluster.admin
+                .typed()
+                .createStandby(new ShardId("standby"), KvApplication.NAME, LossScenario.ids("n1 n3 n4"), 3);
         shards.forEach(shard -> cluster.put(shard, 0, 1, "n2"));
         cluster.stop("n1");
         cluster.admin.removePeer(new ShardId("left"), new NodeId("n1"));
@@ -84,8 +86,9 @@ class TwoSurvivorsTest {
         cluster.assertHas(shard, KEYS + 1);
         assertThat(cluster.members(shard)).isEqualTo(members);
         Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                        cluster.admin.digests(shard).values().stream()
-                                .map(digest -> digest.required("lsn") + " " + digest.required("sha256"))
+                        cluster.admin.typed().digests(shard).values().stream()
+                                .map(digest -> digest.reply().orElseThrow())
+                                .map(digest -> digest.lsn() + " " + digest.sha256())
                                 .distinct())
                 .hasSize(1));
     }
@@ -134,7 +137,7 @@ class TwoSurvivorsTest {
     @Test
     void theMetadataServesOnBothSurvivors() {
         assertThat(cluster.members(ShardId.METADATA)).isEqualTo("{n1=VOTER, n2=VOTER}");
-        assertThat(cluster.admin.nodes().path("nodes")).hasSize(2);
+        assertThat(cluster.admin.typed().nodes()).hasSize(2);
         assertThat(cluster.members(cluster.create("fresh", Consensus.RAFT, "n1 n2")))
                 .isEqualTo("{n1=VOTER, n2=VOTER}");
     }

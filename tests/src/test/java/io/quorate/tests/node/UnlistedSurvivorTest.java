@@ -207,8 +207,8 @@ class UnlistedSurvivorTest {
             assertThat(admin.typed().leader(copy.name().orElseThrow()).isStandby())
                     .isFalse();
             assertThat(openNotes(admin)).doesNotContain("restore/copy");
-            admin.removeShard(gone);
-            admin.createShard(gone, KvApplication.NAME, List.of(), 2, LossScenario.PAXOS);
+            admin.typed().removeShard(gone);
+            admin.typed().createShard(gone, KvApplication.NAME, List.of(), 2, LossScenario.PAXOS);
             kept.forEach(shard -> admin.addPeer(shard, cluster.nodes.address("n3"), true));
         }
         assertThat(seed.entryMarks(group)).containsExactly(skipped);

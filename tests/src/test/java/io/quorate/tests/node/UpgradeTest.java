@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Upgrade;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReportedFinding;
@@ -56,7 +56,7 @@ class UpgradeTest {
     private final Map<String, Build> builds = new ConcurrentHashMap<>();
 
     private static int applyVersion(ClusterAdmin admin, ShardId shard) {
-        return admin.leader(shard).path("versions").path("applyVersion").asInt();
+        return admin.typed().leader(shard).versions().orElseThrow().applyVersion();
     }
 
     private static void append(LocalCluster nodes, ShardId shard) {
@@ -91,7 +91,7 @@ class UpgradeTest {
     private static void assertMayPass(LocalCluster nodes, ShardId shard, String why) {
         try (ClusterAdmin hurried =
                 new ClusterAdmin(nodes.addresses(), Optional.empty(), Duration.ofSeconds(5), line -> {})) {
-            assertThatThrownBy(() -> hurried.upgradeShard(shard, OptionalInt.empty(), false))
+            assertThatThrownBy(() -> hurried.typed().upgradeShard(shard, OptionalInt.empty(), false))
                     .isInstanceOfSatisfying(
                             AdminException.class,
                             e -> assertThat(e.kind().mayPass()).isTrue())
@@ -107,13 +107,13 @@ class UpgradeTest {
             nodes.startAll(3);
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
-                admin.createShard(shard, Stamps.NAME, List.of(), 3, SuiteEngine.consensus());
+                admin.typed().createShard(shard, Stamps.NAME, List.of(), 3, SuiteEngine.consensus());
                 nodes.stop("n3");
                 List.of("a", "b", "c", "hold", "x", "y", "z").forEach(key -> append(nodes, shard, key));
                 assertMayPass(nodes, shard, "not raised to");
 
-                CompletableFuture<JsonNode> waiting =
-                        CompletableFuture.supplyAsync(() -> admin.upgradeShard(shard, OptionalInt.empty(), false));
+                CompletableFuture<Upgrade> waiting = CompletableFuture.supplyAsync(
+                        () -> admin.typed().upgradeShard(shard, OptionalInt.empty(), false));
                 versions.put("n3", 2);
                 nodes.start("n3");
                 waiting.join();
@@ -138,13 +138,13 @@ class UpgradeTest {
             nodes.startAll(2);
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(2);
-                admin.createShard(shard, VersionedCounter.NAME, List.of(), 2, SuiteEngine.consensus());
+                admin.typed().createShard(shard, VersionedCounter.NAME, List.of(), 2, SuiteEngine.consensus());
                 assertThat(applyVersion(admin, shard)).isEqualTo(1);
                 append(nodes, shard);
-                JsonNode dry = admin.upgradeShard(shard, OptionalInt.of(2), true);
-                assertThat(dry.path("objections")).singleElement().satisfies(why -> assertThat(why.asText())
+                Upgrade dry = admin.typed().upgradeShard(shard, OptionalInt.of(2), true);
+                assertThat(dry.objections()).singleElement().satisfies(why -> assertThat(why)
                         .startsWith("n2."));
-                assertThatThrownBy(() -> admin.upgradeShard(shard, OptionalInt.of(2), false))
+                assertThatThrownBy(() -> admin.typed().upgradeShard(shard, OptionalInt.of(2), false))
                         .isInstanceOfSatisfying(AdminException.class, refusal -> {
                             assertThat(refusal.error()).isEqualTo("REFUSED");
                             assertThat(refusal.getMessage()).contains("n2.", "supports apply versions 1, not 2");
@@ -153,25 +153,22 @@ class UpgradeTest {
                 nodes.stop("n2");
                 builds.put("n2", Build.NEW);
                 nodes.start("n2");
-                JsonNode raised = Awaitility.await("upgraded")
+                Upgrade raised = Awaitility.await("upgraded")
                         .atMost(LocalCluster.TIMEOUT)
                         .ignoreException(AdminException.class)
                         .until(
-                                () -> admin.upgradeShard(shard, OptionalInt.empty(), false),
-                                answer -> answer.path("wanted")
-                                                .path("applyVersion")
-                                                .asInt()
-                                        == 2);
-                assertThat(raised.path("objections")).isEmpty();
+                                () -> admin.typed().upgradeShard(shard, OptionalInt.empty(), false),
+                                answer -> answer.wanted().applyVersion() == 2);
+                assertThat(raised.objections()).isEmpty();
                 assertThat(applyVersion(admin, shard)).isEqualTo(2);
                 append(nodes, shard);
 
                 ShardId late = new ShardId("late");
-                admin.createShard(late, VersionedCounter.NAME, List.of(), 2, SuiteEngine.consensus());
+                admin.typed().createShard(late, VersionedCounter.NAME, List.of(), 2, SuiteEngine.consensus());
                 Awaitility.await("the new shard at the newest version")
                         .atMost(LocalCluster.TIMEOUT)
                         .until(() -> {
-                            admin.upgradeShard(late, OptionalInt.empty(), false);
+                            admin.typed().upgradeShard(late, OptionalInt.empty(), false);
                             return applyVersion(admin, late) == 2;
                         });
                 append(nodes, late);
@@ -194,12 +191,13 @@ class UpgradeTest {
                     new ClusterAdmin(nodes.addresses(), Optional.empty(), LocalCluster.TIMEOUT, lateMember)) {
                 admin.init(3);
                 nodes.stop("n3");
-                admin.createShard(
-                        shard,
-                        VersionedCounter.NAME,
-                        List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3")),
-                        3,
-                        SuiteEngine.consensus());
+                admin.typed()
+                        .createShard(
+                                shard,
+                                VersionedCounter.NAME,
+                                List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3")),
+                                3,
+                                SuiteEngine.consensus());
                 assertThat(applyVersion(admin, shard)).isEqualTo(2);
             }
         }
@@ -216,11 +214,11 @@ class UpgradeTest {
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
                 nodes.stop("n3");
-                admin.createShard(mixed, VersionedCounter.NAME, List.of(), 3, SuiteEngine.consensus());
+                admin.typed().createShard(mixed, VersionedCounter.NAME, List.of(), 3, SuiteEngine.consensus());
                 builds.remove("n2");
                 nodes.stop("n2");
                 nodes.start("n2");
-                admin.createShard(fresh, VersionedCounter.NAME, List.of(), 3, SuiteEngine.consensus());
+                admin.typed().createShard(fresh, VersionedCounter.NAME, List.of(), 3, SuiteEngine.consensus());
                 assertThat(admin.typed().surveyVersions(fresh).versions()).isEqualTo(LogVersions.FIRST);
 
                 nodes.start("n3");
@@ -238,8 +236,9 @@ class UpgradeTest {
         try (ClusterAdmin admin = nodes.admin()) {
             Awaitility.await(node + " answers for the shard")
                     .atMost(LocalCluster.TIMEOUT)
-                    .until(() -> admin.upgradeShard(shard, OptionalInt.of(2), true)
-                            .path("objections")
+                    .until(() -> admin.typed()
+                            .upgradeShard(shard, OptionalInt.of(2), true)
+                            .objections()
                             .isEmpty());
         }
     }
@@ -261,11 +260,11 @@ class UpgradeTest {
             try (ClusterAdmin admin = nodes.admin()) {
                 FirstReleaseInit.run(address);
                 admin.init(1); // a repetition raises nothing
-                admin.createShard(early, Stamps.NAME, List.of(), 1);
+                admin.typed().createShard(early, Stamps.NAME, List.of(), 1);
                 append(nodes, early, "a");
                 assertMigrationWaitsForTheLevel(nodes, early);
-                assertThatThrownBy(
-                                () -> admin.createShard(new ShardId("odd"), "kv", List.of(), 1, Consensus.of("solo")))
+                assertThatThrownBy(() ->
+                                admin.typed().createShard(new ShardId("odd"), "kv", List.of(), 1, Consensus.of("solo")))
                         .hasMessageContainingAll("'solo' needs feature level 7", "quorate shards upgrade meta");
                 ObjectNode creation = JsonNodeFactory.instance
                         .objectNode()
@@ -281,20 +280,22 @@ class UpgradeTest {
                 registration.putObject("featureLevels").put("oldest", 1).put("newest", 12);
                 client.call(address, "nodes.register", registration, LocalCluster.TIMEOUT);
 
-                assertThat(admin.upgradeShard(META, OptionalInt.empty(), true).path("objections"))
+                assertThat(admin.typed()
+                                .upgradeShard(META, OptionalInt.empty(), true)
+                                .objections())
                         .singleElement()
-                        .satisfies(why -> assertThat(why.asText()).contains("node n9 has feature levels 1"));
-                assertThatThrownBy(() -> admin.upgradeShard(META, OptionalInt.empty(), false))
+                        .satisfies(why -> assertThat(why).contains("node n9 has feature levels 1"));
+                assertThatThrownBy(() -> admin.typed().upgradeShard(META, OptionalInt.empty(), false))
                         .hasMessageContaining("node n9 has feature levels 1");
                 stranger.shutdownNow();
                 assertMayPass(nodes, META, "quorate nodes remove n9");
                 assertThat(featureLevel(admin)).isEqualTo(1);
 
-                admin.removeNode(new NodeId("n9"));
-                admin.upgradeShard(META, OptionalInt.empty(), false);
+                admin.typed().removeNode(new NodeId("n9"));
+                admin.typed().upgradeShard(META, OptionalInt.empty(), false);
 
                 assertThat(featureLevel(admin)).isEqualTo(VersionSupport.FEATURE_LEVELS.newest());
-                admin.upgradeShard(early, OptionalInt.empty(), false);
+                admin.typed().upgradeShard(early, OptionalInt.empty(), false);
                 awaitRows(nodes, early, "a=22");
                 assertThatThrownBy(() -> client.call(
                                 address,
@@ -324,6 +325,6 @@ class UpgradeTest {
     }
 
     private static int featureLevel(ClusterAdmin admin) {
-        return admin.leader(META).path("versions").path("featureLevel").asInt();
+        return admin.typed().leader(META).versions().orElseThrow().featureLevel();
     }
 }

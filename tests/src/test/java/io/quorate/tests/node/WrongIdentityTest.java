@@ -14,6 +14,7 @@ import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.VersionSupport;
@@ -50,7 +51,7 @@ class WrongIdentityTest {
         nodes.startAll(2);
         admin = nodes.admin();
         cluster = admin.init(1);
-        admin.createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
+        admin.typed().createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
     }
 
     @AfterEach
@@ -81,9 +82,9 @@ class WrongIdentityTest {
                 "another name");
         nodes.stop("n2");
         assertRefused("NAME_TAKEN", () -> admin.addPeer(SHARD, address, true), first.toString());
-        admin.removeNode(second);
+        admin.typed().removeNode(second);
         admin.addPeer(SHARD, address, true);
-        assertThat(admin.leader(SHARD).path("peers")).hasSize(2);
+        assertThat(admin.typed().leader(SHARD).peers()).hasSize(2);
     }
 
     @Test
@@ -94,7 +95,7 @@ class WrongIdentityTest {
                 .put("peer", "n9.0000000000000009")
                 .put("address", nodes.address("n2"));
         stranger.putObject("featureLevels").put("oldest", 1).put("newest", VersionSupport.FEATURE_LEVELS.newest());
-        String metadata = admin.leader(new ShardId("meta")).path("address").asText();
+        String metadata = admin.typed().leader(new ShardId("meta")).address();
         try (AdminClient raw = new AdminClient(Optional.empty())) {
             assertRefused(
                     "ADDRESS_IN_USE",
@@ -145,14 +146,20 @@ class WrongIdentityTest {
         Files.createDirectories(directory.resolve("b"));
         Files.move(directory.resolve("a/n2"), directory.resolve("b/n2"));
         String after = others.start("n2").address();
-        Awaitility.await("the move is known").atMost(LocalCluster.TIMEOUT).until(() -> admin.leader(SHARD)
-                .path("peers")
-                .findValuesAsText("address")
-                .contains(after));
+        Awaitility.await("the move is known")
+                .atMost(LocalCluster.TIMEOUT)
+                .until(() -> admin.typed().leader(SHARD).peers().stream()
+                        .map(Peer::address)
+                        .toList()
+                        .contains(after));
         admin.addPeer(SHARD, after, true);
 
-        assertThat(admin.leader(SHARD).path("peers").findValuesAsText("role")).containsExactly("VOTER", "VOTER");
-        assertThat(admin.leader(SHARD).path("peers").findValuesAsText("address"))
+        assertThat(admin.typed().leader(SHARD).peers().stream()
+                        .map(peer -> peer.role().name()))
+                .containsExactly("VOTER", "VOTER");
+        assertThat(admin.typed().leader(SHARD).peers().stream()
+                        .map(Peer::address)
+                        .toList())
                 .contains(after)
                 .doesNotContain(before);
     }

@@ -78,8 +78,8 @@ class PageOnClusterTest {
         browser.awaitText("#verdict code", "quorate init");
         admin.init(3);
         browser.awaitText("#shards code", "quorate shards create");
-        admin.placeNode(new NodeId("n3"), "west");
-        admin.createShard(ORDERS, "kv", NodeProcesses.ids(1, 2), 2);
+        admin.typed().placeNode(new NodeId("n3"), "west");
+        admin.typed().createShard(ORDERS, "kv", NodeProcesses.ids(1, 2), 2);
         browser.awaitText("#nodes", "Zone west");
         browser.awaitText(shard("orders"), "Healthy", "Raft");
     }
@@ -94,7 +94,8 @@ class PageOnClusterTest {
     private static void transferLeadership(Browser browser, ClusterAdmin admin) {
         confirm(browser, "Make n3 the leader of orders", "pause briefly");
         browser.awaitText(shard("orders") + " .leader", "n3");
-        assertThat(admin.leader(ORDERS).path("leader").asText()).startsWith("n3");
+        assertThat(admin.typed().leader(ORDERS).leader().orElseThrow().toString())
+                .startsWith("n3");
     }
 
     private static void switchMaintenanceByKeyboard(Browser browser, FailoverAdmin failover) {

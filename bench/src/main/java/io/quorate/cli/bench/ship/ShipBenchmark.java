@@ -131,7 +131,7 @@ public final class ShipBenchmark {
         for (int round = 1; round <= load.rounds(); round++) {
             if (round > 1) {
                 admin.typed().changeSlot(PRIMARY, SlotCommand.of(Operation.DROP, copy(round - 1)));
-                admin.removeShard(new ShardId(copy(round - 1)));
+                admin.typed().removeShard(new ShardId(copy(round - 1)));
             }
             progress.accept("round " + round + "/" + load.rounds());
             Restore restore = restore(admin, archive, directory.resolve(ARCHIVE));
@@ -154,7 +154,7 @@ public final class ShipBenchmark {
         long durable = System.nanoTime();
         restore.open(reserved);
         Restore took = new Restore((durable - begin) / 1e9, (System.nanoTime() - begin) / 1e9);
-        admin.removeShard(RESTORED);
+        admin.typed().removeShard(RESTORED);
         return took;
     }
 

@@ -20,12 +20,6 @@ public final class QuorateServices implements GrpcServices.Customizer {
     private final HeapShares heap;
     private volatile Optional<PortLimits> clientPort = Optional.empty();
 
-    /** @deprecated This ignores the node's heap budget. Pass its {@link HeapShares}. */
-    @Deprecated
-    public QuorateServices(ClientService clients, ShipService standbys, ChunkService chunks, AdminHandler admin) {
-        this(clients, standbys, chunks, admin, HeapShares.ofJvm());
-    }
-
     public QuorateServices(
             ClientService clients, ShipService standbys, ChunkService chunks, AdminHandler admin, HeapShares heap) {
         this.heap = heap;

@@ -1,18 +1,12 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.cluster.admin.ClusterFounding;
-import io.quorate.statemachine.cluster.admin.EachReplica;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.cluster.status.Census;
-import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.host.ShardVerification;
 import io.quorate.statemachine.net.NodeAddress;
@@ -42,16 +36,11 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.membership.MembershipView;
 import io.quorate.wal.slot.EntryOutcomes;
-import io.quorate.wal.slot.SlotCommand;
-import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -173,22 +162,6 @@ public final class ClusterAdmin implements AutoCloseable {
         return new ClusterFounding(calls, seeds, progress).found(voters);
     }
 
-    /** @deprecated use {@link TypedAdmin#status} */
-    @Deprecated
-    public List<JsonNode> status() {
-        return look().nodes();
-    }
-
-    /** @deprecated use {@link TypedAdmin#look} */
-    @Deprecated
-    public ClusterLook look() {
-        Census all = calls.everybody();
-        return new ClusterLook(
-                all.all().stream().map(AdminJson::asReceived).toList(),
-                all.registered().map(AdminJson::asReceived),
-                all.shards().map(AdminJson::asReceived));
-    }
-
     /**
      * What nodes report that may keep a shard from serving, such as a full disk, one line for each. Needs no leader; nodes that do not
      * answer are left out.
@@ -211,12 +184,6 @@ public final class ClusterAdmin implements AutoCloseable {
         return calls.find(shard);
     }
 
-    /** @deprecated use {@link TypedAdmin#nodes} */
-    @Deprecated
-    public JsonNode nodes() {
-        return AdminJson.asReceived(Map.of("nodes", typed.nodes()));
-    }
-
     /** Which nodes seem alive to the first seed that answers. Needs no leader and no majority. */
     public MembershipView membership() {
         return MembersOperations.ask(calls, seeds);
@@ -228,78 +195,10 @@ public final class ClusterAdmin implements AutoCloseable {
                 .addNode(address, () -> members.introduce(address, calls.deadline()));
     }
 
-    /** @deprecated use {@link TypedAdmin#placeNode} */
-    @Deprecated
-    public JsonNode placeNode(NodeId node, String zone) {
-        return AdminJson.asReceived(typed.placeNode(node, zone));
-    }
-
-    /** @deprecated use {@link TypedAdmin#useNode} */
-    @Deprecated
-    public JsonNode useNode(NodeId node, ChunkUse chunks) {
-        return AdminJson.asReceived(typed.useNode(node, chunks));
-    }
-
-    /** @deprecated use {@link TypedAdmin#removableNode} */
-    @Deprecated
-    public JsonNode removableNode(NodeId node) {
-        return AdminJson.asReceived(typed.removableNode(node));
-    }
-
-    /** @deprecated use {@link TypedAdmin#removeNode} */
-    @Deprecated
-    public JsonNode removeNode(NodeId node) {
-        return AdminJson.asReceived(typed.removeNode(node));
-    }
-
     /** The topology as a whole, which this changes step by step. */
     @Internal
     public ClusterTopology topology() {
         return new ClusterTopology(this, calls, members);
-    }
-
-    /** @deprecated use {@link TypedAdmin#shards} */
-    @Deprecated
-    public JsonNode shards() {
-        return AdminJson.asReceived(Map.of("shards", typed.shards()));
-    }
-
-    /** @deprecated use {@link TypedAdmin#createShard} */
-    @Deprecated
-    public JsonNode createShard(ShardId shard, String application, List<NodeId> nodes, int replicas) {
-        return AdminJson.asReceived(typed.createShard(shard, application, nodes, replicas));
-    }
-
-    /** @deprecated use {@link TypedAdmin#createShard} */
-    @Deprecated
-    public JsonNode createShard(
-            ShardId shard, String application, List<NodeId> nodes, int replicas, Consensus consensus) {
-        return AdminJson.asReceived(typed.createShard(shard, application, nodes, replicas, consensus));
-    }
-
-    /** @deprecated use {@link TypedAdmin#createStandby} */
-    @Deprecated
-    public JsonNode createStandby(ShardId shard, String application, List<NodeId> nodes, int replicas) {
-        return AdminJson.asReceived(typed.createStandby(shard, application, nodes, replicas));
-    }
-
-    /** @deprecated use {@link TypedAdmin#createStandby} */
-    @Deprecated
-    public JsonNode createStandby(
-            ShardId shard, String application, List<NodeId> nodes, int replicas, Consensus consensus) {
-        return AdminJson.asReceived(typed.createStandby(shard, application, nodes, replicas, consensus));
-    }
-
-    /** @deprecated use {@link TypedAdmin#surveyVersions} */
-    @Deprecated
-    public JsonNode surveyVersions(ShardId shard) {
-        return AdminJson.asReceived(typed.surveyVersions(shard));
-    }
-
-    /** @deprecated use {@link TypedAdmin#upgradeShard} */
-    @Deprecated
-    public JsonNode upgradeShard(ShardId shard, OptionalInt applyVersion, boolean dryRun) {
-        return AdminJson.asReceived(typed.upgradeShard(shard, applyVersion, dryRun));
     }
 
     /**
@@ -309,18 +208,6 @@ public final class ClusterAdmin implements AutoCloseable {
      */
     public ClusterObjects objects(ShardId shard) {
         return new ClusterObjects(calls, tls, token, shard);
-    }
-
-    /** @deprecated use {@link TypedAdmin#slots} */
-    @Deprecated
-    public JsonNode slots(ShardId shard) {
-        return AdminJson.asReceived(new LogOps.Slots(typed.slots(shard)));
-    }
-
-    /** @deprecated use {@link TypedAdmin#changeSlot} */
-    @Deprecated
-    public JsonNode changeSlot(ShardId shard, SlotCommand command) {
-        return AdminJson.asReceived(typed.changeSlot(shard, command));
     }
 
     /**
@@ -339,24 +226,6 @@ public final class ClusterAdmin implements AutoCloseable {
         return ArchiveChecks.awaitFirstCopy(calls, shard);
     }
 
-    /** @deprecated use {@link TypedAdmin#promoteStandby} */
-    @Deprecated
-    public JsonNode promoteStandby(ShardId shard) {
-        return AdminJson.asReceived(typed.promoteStandby(shard));
-    }
-
-    /** @deprecated use {@link TypedAdmin#promoteRestored} */
-    @Deprecated
-    public JsonNode promoteRestored(ShardId shard) {
-        return AdminJson.asReceived(typed.promoteRestored(shard));
-    }
-
-    /** @deprecated use {@link TypedAdmin#demoteShard} */
-    @Deprecated
-    public JsonNode demoteShard(ShardId shard) {
-        return AdminJson.asReceived(typed.demoteShard(shard));
-    }
-
     /**
      * Compares the log of a former primary with that of the standby that took its place; changes nothing.
      *
@@ -365,18 +234,6 @@ public final class ClusterAdmin implements AutoCloseable {
     @Internal
     public LogFork findFork(ShardId shard) {
         return ForkOperations.ask(calls, shard);
-    }
-
-    /** @deprecated use {@link TypedAdmin#skipEntry} */
-    @Deprecated
-    public JsonNode skipEntry(ShardId shard, Lsn lsn) {
-        return AdminJson.asReceived(typed.skipEntry(shard, lsn));
-    }
-
-    /** @deprecated use {@link TypedAdmin#skipEntry} */
-    @Deprecated
-    public JsonNode skipEntry(ShardId shard, Lsn lsn, Set<NodeId> givenUp) {
-        return AdminJson.asReceived(typed.skipEntry(shard, lsn, givenUp));
     }
 
     /**
@@ -407,31 +264,6 @@ public final class ClusterAdmin implements AutoCloseable {
     @Internal
     public EntryOutcomes outcomes(ShardId shard, String slot, Lsn first, Lsn last) {
         return OutcomeOperations.ask(calls, shard, Optional.of(slot), first, last);
-    }
-
-    /** As {@link TypedAdmin#removeShard}; the warnings go to the listener for progress. */
-    public void removeShard(ShardId shard) {
-        typed.removeShard(shard).warnings().forEach(progress);
-    }
-
-    /** @deprecated use {@link TypedAdmin#leader} */
-    @Deprecated
-    public JsonNode leader(ShardId shard) {
-        return AdminJson.asReceived(typed.leader(shard));
-    }
-
-    /** @deprecated use {@link TypedAdmin#transferLeadership} */
-    @Deprecated
-    public JsonNode transferLeadership(ShardId shard, NodeId node) {
-        ReplicaStatus leader = calls.awaitLeader(shard, calls.deadline());
-        return AdminJson.asReceived(
-                leader.node().equals(node) ? leader : new MemberOps.Leader(typed.transferLeadership(shard, node)));
-    }
-
-    /** @deprecated use {@link TypedAdmin#balanceLeaders} */
-    @Deprecated
-    public JsonNode balanceLeaders(boolean dryRun) {
-        return AdminJson.asReceived(Map.of("moves", typed.balanceLeaders(dryRun)));
     }
 
     /**
@@ -522,18 +354,6 @@ public final class ClusterAdmin implements AutoCloseable {
      */
     public void removePeer(ShardId shard, NodeId node) {
         members.remove(shard, node);
-    }
-
-    /** @deprecated use {@link TypedAdmin#checkpoint} */
-    @Deprecated
-    public Map<String, JsonNode> checkpoint(ShardId shard) {
-        return EachReplica.json(typed.checkpoint(shard));
-    }
-
-    /** @deprecated use {@link TypedAdmin#digests} */
-    @Deprecated
-    public Map<String, JsonNode> digests(ShardId shard) {
-        return EachReplica.json(typed.digests(shard));
     }
 
     /**

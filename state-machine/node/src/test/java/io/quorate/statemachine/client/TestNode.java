@@ -17,6 +17,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.resource.HeapShares;
 import io.quorate.wal.stripe.chunk.NodeChunks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -78,7 +79,8 @@ final class TestNode implements ShardDirectory, AutoCloseable {
                                 Optional.empty(),
                                 (standby, record) -> Optional.empty()),
                         new ChunkService(self, NO_CHUNKS),
-                        admin)
+                        admin,
+                        HeapShares.ofJvm())
                 .customize(builder, EnumSet.allOf(GrpcServices.Type.class));
         try {
             server = Optional.of(builder.build().start());

@@ -74,7 +74,7 @@ class ChunkOwnersTest {
     }
 
     private static Path chunksOfNew(ShardId shard) {
-        admin.createShard(shard, "kv", List.of(), 1);
+        admin.typed().createShard(shard, "kv", List.of(), 1);
         return chunksOf(admin.find(shard).groupId());
     }
 
@@ -105,7 +105,7 @@ class ChunkOwnersTest {
     void chunksOfRemovedShardsAndEarlierGenerationsGoAndOthersStay() {
         ShardId orders = new ShardId("orders");
         Path first = chunksOfNew(orders);
-        admin.removeShard(orders);
+        admin.typed().removeShard(orders);
         sweepUntilGone(first);
 
         Path second = chunksOfNew(orders);

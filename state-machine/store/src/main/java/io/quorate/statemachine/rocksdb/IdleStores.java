@@ -39,12 +39,6 @@ public final class IdleStores {
     private final int keptOpen;
     private volatile long reserveBytes = RocksDbStateStore.DEFAULT_RESERVE_BYTES;
 
-    /** @deprecated This ignores the node's heap budget. Pass its {@link HeapShares}. */
-    @Deprecated
-    public IdleStores(BooleanSupplier diskFull) {
-        this(diskFull, HeapShares.ofJvm());
-    }
-
     /** @param diskFull no store is closed while this is true, because closing and opening both write */
     public IdleStores(BooleanSupplier diskFull, HeapShares heap) {
         this(System::nanoTime, diskFull, KEPT_OPEN, heap);

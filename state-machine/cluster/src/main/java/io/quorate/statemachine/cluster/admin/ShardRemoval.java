@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /** Removes a shard, and waits until its members have deleted it. Each member that has done so counts as progress. Blocking. */
 public record ShardRemoval(ClusterCalls calls, Consumer<String> progress) {
-    /** As {@code ClusterAdmin.removeShard}. */
+    /** As {@code TypedAdmin.removeShard}. */
     public void remove(ShardId shard) {
         AtomicLong deadline = new AtomicLong(calls.deadline());
         calls.onMetadata(ShardOps.REMOVE, new ShardOps.Name(shard.value(), Optional.empty()));

@@ -55,7 +55,7 @@ class SkipReconcilerTest {
                 ClusterAdmin admin = new ClusterAdmin(List.of(address), Optional.empty(), PATIENCE, line -> {});
                 AdminClient client = new AdminClient(Optional.empty())) {
             admin.init(1);
-            admin.createShard(SHARD, KvApplication.NAME, List.of(), 1);
+            admin.typed().createShard(SHARD, KvApplication.NAME, List.of(), 1);
             ObjectNode question =
                     DescriptorJson.object().put("shard", SHARD.value()).put("lsn", 1000);
             JsonNode proposed = client.call(address, "skips.propose", question, PATIENCE);

@@ -25,7 +25,6 @@ import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.LegacyMessages;
 import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.resource.BackgroundRead;
 import java.io.IOException;
@@ -191,12 +190,6 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
             }
         }
         return found;
-    }
-
-    /** @deprecated use the kind of {@link io.quorate.wal.log.LogStatus#problem} */
-    @Deprecated
-    public static boolean isDifference(String problem) {
-        return LegacyMessages.kindOf(problem).isDifference();
     }
 
     /** Counts the replicas in a data directory that were set aside for a difference, or whose state is disputed. */

@@ -113,12 +113,6 @@ public final class DamagedReplicas {
         lives.clear(shard, warrant);
     }
 
-    /** @deprecated it always keeps a copy, because a deletion needs a {@link Warrant} */
-    @Deprecated
-    public void clear(ShardDescriptor shard, boolean keepCopy) throws IOException {
-        clear(shard, Optional.empty());
-    }
-
     /** Sets a damaged replica aside that the cluster no longer expects here. */
     public void retire(ShardId shard) throws IOException {
         lives.retireDamaged(shard);

@@ -1,8 +1,6 @@
 package io.quorate.statemachine.shard.health;
 
 import io.quorate.wal.engine.CopyRoom;
-import io.quorate.wal.log.LegacyMessages;
-import io.quorate.wal.log.ReplicaProblem;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -135,12 +133,6 @@ public final class DiskGuard implements CopyRoom {
     /** Returns true if a retained log of this size has taken three quarters of the room that it could have. */
     public boolean isCrowdedBy(long retainedBytes) {
         return retainedBytes > MIN_RETAINED_BYTES && retainedBytes / 3 > spareBytes();
-    }
-
-    /** @deprecated use the kind of {@link io.quorate.wal.log.LogStatus#problem} */
-    @Deprecated
-    public static boolean isMessage(String problem) {
-        return LegacyMessages.kindOf(problem) == ReplicaProblem.Kind.DISK_FULL;
     }
 
     public String message() {

@@ -5,7 +5,6 @@ import io.quorate.statemachine.replica.EntryHeldException;
 import io.quorate.statemachine.replica.SkippedEntryAppliedException;
 import io.quorate.statemachine.replica.outcome.OutcomeDiffersException;
 import io.quorate.topology.Consensus;
-import io.quorate.wal.log.LegacyMessages;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReplicaProblem;
 import java.util.Locale;
@@ -271,11 +270,5 @@ public final class ReplicaHealth {
     /** Returns {@link #warning} with its kind. */
     public Optional<ReplicaProblem> noticed() {
         return warning;
-    }
-
-    /** @deprecated use the kind of {@link io.quorate.wal.log.LogStatus#problem} */
-    @Deprecated
-    public static boolean isWarning(String problem) {
-        return LegacyMessages.kindOf(problem).serves();
     }
 }
