@@ -188,11 +188,6 @@ public final class NodeDaemon implements AutoCloseable {
         return server.node();
     }
 
-    /** Returns its health monitoring and failover, which stop with the node. */
-    public Failover failover() {
-        return server.failover().orElseThrow();
-    }
-
     /** Hands over what it leads, answers what it has accepted, and stops. A second call does nothing. */
     @Override
     public void close() throws IOException {

@@ -37,7 +37,7 @@ final class AuditedLedger {
     }
 
     void fill() throws InterruptedException {
-        RequestWindow.run(changes.length(), OUTSTANDING, range -> append(LedgerRules.open(range * RANGE, RANGE)));
+        RequestWindow.run(range -> range < changes.length(), OUTSTANDING, range -> append(LedgerRules.open(range * RANGE, RANGE)));
     }
 
     /** The future fails unless the transfer was applied. */
@@ -60,7 +60,7 @@ final class AuditedLedger {
     /** Returns the ranges that lack an account or have a wrong sum. No transfer may be outstanding. */
     List<String> wrongRanges() throws InterruptedException {
         Queue<String> wrong = new ConcurrentLinkedQueue<>();
-        RequestWindow.run(changes.length(), OUTSTANDING, range -> shard.query(
+        RequestWindow.run(range -> range < changes.length(), OUTSTANDING, range -> shard.query(
                         Bytes.wrap(LedgerRules.sum(range * RANGE, RANGE)),
                         ReadConsistency.LINEARIZABLE,
                         ReadPreference.PRIMARY)

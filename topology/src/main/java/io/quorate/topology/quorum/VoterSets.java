@@ -44,15 +44,10 @@ public record VoterSets<P extends Comparable<? super P>>(Set<P> current, Set<P> 
     /**
      * True if the acknowledging peers are a write quorum of the current and, in a change, of the previous voters.
      *
-     * @param rule the rule for a number of voters, for example {@code QuorumRule::majority}
+     * @param rule the rule for a number of voters
      */
     public boolean isWriteQuorum(Set<P> acknowledged, IntFunction<QuorumRule> rule) {
         return holds(acknowledged, voters -> rule.apply(voters).write());
-    }
-
-    /** The same for a read quorum. */
-    public boolean isReadQuorum(Set<P> answered, IntFunction<QuorumRule> rule) {
-        return holds(answered, voters -> rule.apply(voters).read());
     }
 
     /** Voters, old and new, that are not among the acknowledging peers; in order. */

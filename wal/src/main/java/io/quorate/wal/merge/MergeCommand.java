@@ -21,12 +21,6 @@ public sealed interface MergeCommand {
     /** Returns the key that the command changes. */
     Bytes key();
 
-    /** Returns whether the command may be sent to another replica when its outcome is unknown, without being counted twice. */
-    default boolean isIdempotent() {
-        return !(this instanceof Increment
-                || this instanceof Restore restore && restore.state().counter().isPresent());
-    }
-
     /** Returns the bytes to append. */
     default Bytes encode() {
         return MergeCodec.encode(this);

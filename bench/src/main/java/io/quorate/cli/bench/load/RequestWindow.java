@@ -18,16 +18,10 @@ public final class RequestWindow {
     private RequestWindow() {}
 
     /**
-     * Sends the requests 0 to {@code count - 1}, and waits for their answers.
+     * Sends the requests from 0 on for as long as the next number is wanted, and waits for their answers. Returns how many were sent.
      *
      * @throws ProcessFailedException if one fails or is not answered
      */
-    public static void run(long count, int outstanding, LongFunction<CompletableFuture<?>> request)
-            throws InterruptedException {
-        run(number -> number < count, outstanding, request);
-    }
-
-    /** The same for as long as the next number is wanted. Returns how many were sent. */
     public static long run(LongPredicate wanted, int outstanding, LongFunction<CompletableFuture<?>> request)
             throws InterruptedException {
         return run(wanted, outstanding, TIMEOUT, request);

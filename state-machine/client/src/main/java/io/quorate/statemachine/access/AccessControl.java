@@ -88,19 +88,6 @@ public final class AccessControl {
                 .orElseGet(() -> new Caller(ANONYMOUS, false, Optional.empty()));
     }
 
-    /**
-     * Checks that a caller has a role, and writes a refusal to the audit log.
-     *
-     * @param action what the caller asks for, such as {@code POST /api/v1/shards}
-     * @throws PermissionDeniedException if the caller lacks the role
-     */
-    @Internal
-    public void require(Caller caller, AccessRole needed, String action) {
-        if (!caller.has(needed)) {
-            throw new PermissionDeniedException(deny(caller, needed, action));
-        }
-    }
-
     /** Writes to the audit log that a caller lacks a role, and returns the message for the caller. */
     @Internal
     public String deny(Caller caller, AccessRole needed, String action) {

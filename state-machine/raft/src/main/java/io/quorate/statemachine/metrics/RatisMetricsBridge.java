@@ -22,8 +22,7 @@ import org.apache.ratis.util.TimeDuration;
  *
  * <p>Ratis unregisters a member's metrics already when it stops leading, and its appenders' when one of them stops, although the
  * member lives on and keeps using them. Here a member's counters and timers stay until the member is closed, which Ratis says by
- * unregistering the metrics of its elections; then all of its metrics go. {@link #removeGroup} is for a member that Ratis
- * could not close properly. Thread-safe.
+ * unregistering the metrics of its elections; then all of its metrics go. Thread-safe.
  */
 public final class RatisMetricsBridge extends MetricRegistries {
     private static final String OF_THE_MEMBER_ITSELF = RatisMetricTexts.ELECTION_COMPONENT;
@@ -41,15 +40,6 @@ public final class RatisMetricsBridge extends MetricRegistries {
     /** Everything that Ratis measures; names are read by {@link MetricName#parse}. */
     public MetricRegistry metrics() {
         return metrics;
-    }
-
-    /** Forgets all metrics of a group, {@code group-} and twelve digits as Ratis writes it. */
-    public void removeGroup(String group) {
-        for (MetricRegistryInfo info : registries.keySet()) {
-            if (info.getPrefix().endsWith("@" + group)) {
-                close(info);
-            }
-        }
     }
 
     @Override

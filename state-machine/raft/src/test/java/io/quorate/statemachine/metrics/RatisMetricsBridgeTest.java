@@ -114,13 +114,4 @@ class RatisMetricsBridgeTest {
         assertThat(bridge.metrics().getNames()).hasSize(2);
     }
 
-    @Test
-    void aRemovedGroupLeavesNothing() {
-        component(MEMBER, "server").counter("a");
-        component("n2@group-A", "log_worker").timer("b");
-        component("n1@group-B", "server").counter("a");
-        bridge.removeGroup("group-A");
-        assertThat(bridge.metrics().getNames()).containsExactly("ratis_server_a;group=group-B;peer=n1");
-        assertThat(bridge.getMetricRegistryInfos()).hasSize(1);
-    }
 }

@@ -242,11 +242,6 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return resources.nodeContext(authority::gateOf, lives::wantReopened);
     }
 
-    /** Returns the names of this node's engines. */
-    public Set<String> engines() {
-        return engines.names();
-    }
-
     /** @throws IllegalArgumentException if this node lacks the shard's engine or application, or that engine refuses its members or options */
     public void checkEngine(ShardDescriptor shard) {
         engines.check(shard);

@@ -252,12 +252,7 @@ public final class ReplicaHealth {
         return refusal.or(() -> problem().map(ReplicaProblem::failed));
     }
 
-    /** Sets or clears something that needs an operator, but does not keep this replica from serving. */
-    public void warn(Optional<String> text) {
-        notice(text.map(ReplicaProblem::warning));
-    }
-
-    /** Does what {@link #warn} does, for a problem of any kind with which the replica serves. */
+    /** Sets or clears a problem that needs an operator, but does not keep this replica from serving. */
     public void notice(Optional<ReplicaProblem> problem) {
         activity.note();
         warning = problem.map(its -> new ReplicaProblem(its.kind(), WARNING + its.text()));
