@@ -10,7 +10,7 @@
   </parent>
   <artifactId>quorate-tests</artifactId>
   <name>Quorate tests</name>
-  <description>Property-test kit, contract suites, history checker, in-process clusters, chaos on real processes</description>
+  <description>Property-test kit, contract suites, in-process clusters, chaos on real processes</description>
 
   <properties>
     <module.name>io.quorate.tests</module.name>
@@ -85,7 +85,7 @@
   </profiles>
 
   <dependencies>
-    <!-- All that the kit and the history checker bring to a user's tests. The suites of this project are in src/test. -->
+    <!-- All that the kit brings to a user's tests. The suites of this project are in src/test. -->
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-state-machine</artifactId></dependency>
     <!-- For the extension only. A user's project brings its own JUnit. -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>

@@ -4,7 +4,6 @@ import io.quorate.cli.ledger.LedgerApplication;
 import io.quorate.cli.logging.LogSetup;
 import io.quorate.cli.logging.NodeOutputs;
 import io.quorate.cli.plugin.ApplicationJars;
-import io.quorate.failover.Failover;
 import io.quorate.failover.backup.BackupSettings;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerBuilder;

@@ -37,7 +37,10 @@ final class AuditedLedger {
     }
 
     void fill() throws InterruptedException {
-        RequestWindow.run(range -> range < changes.length(), OUTSTANDING, range -> append(LedgerRules.open(range * RANGE, RANGE)));
+        RequestWindow.run(
+                range -> range < changes.length(),
+                OUTSTANDING,
+                range -> append(LedgerRules.open(range * RANGE, RANGE)));
     }
 
     /** The future fails unless the transfer was applied. */

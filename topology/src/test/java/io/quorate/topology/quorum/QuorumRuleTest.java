@@ -6,12 +6,8 @@ import static io.quorate.topology.quorum.Quorums.flaw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,7 +23,9 @@ class QuorumRuleTest {
                 QuorumRule rule = QuorumRule.flexible(voters, n);
                 int[] writes = writes(rule);
                 assertThat(writes).as("%s", rule).isNotEmpty();
-                assertThat(flaw(writes, writes, (1 << voters) - 1, 1)).as("%s", rule).isEmpty();
+                assertThat(flaw(writes, writes, (1 << voters) - 1, 1))
+                        .as("%s", rule)
+                        .isEmpty();
             }
         }
     }
@@ -40,7 +38,9 @@ class QuorumRuleTest {
             for (int write = 1; write <= voters; write++) {
                 int[] writes = ofSize(voters, write);
                 boolean wrong = flaw(writes, writes, (1 << voters) - 1, 1).isPresent();
-                assertThat(isRefused(voters, write)).as("voters %d, write %d", voters, write).isEqualTo(wrong);
+                assertThat(isRefused(voters, write))
+                        .as("voters %d, write %d", voters, write)
+                        .isEqualTo(wrong);
                 refused += wrong ? 1 : 0;
             }
         }
@@ -109,5 +109,4 @@ class QuorumRuleTest {
     private static int[] ofSize(int voters, int size) {
         return among(voters, peers -> peers.size() == size);
     }
-
 }

@@ -113,5 +113,4 @@ class RatisMetricsBridgeTest {
         worker.timer("later").time().stop();
         assertThat(bridge.metrics().getNames()).hasSize(2);
     }
-
 }
