@@ -106,7 +106,7 @@ class ReadmeCodeTest {
                     CONFIGURED
                     try (node; ClusterAdmin admin = ClusterAdmin.of(advertisedAddress)) {
                         admin.init(1);
-                        admin.createShard(new ShardId("fruit"), "tally", List.of(), 1);
+                        admin.typed().createShard(new ShardId("fruit"), "tally", List.of(), 1);
                         System.out.println("a configured node counts " + count(advertisedAddress));
                     }
                     SERVER
@@ -145,7 +145,7 @@ class ReadmeCodeTest {
                             QuorateClient client =
                                     QuorateClient.create(ClientConfig.of(address).withTimeout(Duration.ofSeconds(60)))) {
                         admin.init(1);
-                        admin.createShard(new ShardId("orders"), "kv", List.of(), 1);
+                        admin.typed().createShard(new ShardId("orders"), "kv", List.of(), 1);
                         admin.typed().changeSlot(new ShardId("orders"), SlotCommand.of(SlotCommand.Operation.CREATE, "billing"));
                         keysAndValues(client);
                         Iterator<Boolean> once = List.of(true, false).iterator();
