@@ -77,6 +77,7 @@ public interface HostedShard extends ReplicatedLog {
     ShardShipping shipping();
 
     /** Returns the application's side of a replica that has a total order. API: internal. */
+    @Internal
     default ShardApplication hostedApplication() {
         throw new UnsupportedOperationException("shard " + descriptor().shard() + " has no total order");
     }
