@@ -4,7 +4,6 @@ import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.client.core.WriterSettings;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.net.TokenHeader;
-import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.api.Stable;
 import java.time.Duration;
@@ -148,7 +147,7 @@ public record ClientConfig(
     }
 
     /** The same, over TLS with PEM files as a node takes them. The client presents its certificate only if they are mutual. */
-    public ClientConfig withTls(TlsFiles files) {
+    public ClientConfig withTls(ClientTls files) {
         return withTls(new GrpcTlsConfig(
                 files.mutual() ? files.privateKey().toFile() : null,
                 files.mutual() ? files.certificate().toFile() : null,

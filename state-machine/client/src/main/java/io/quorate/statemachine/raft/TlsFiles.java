@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.client.ClientTls;
 import io.quorate.topology.api.Stable;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -14,7 +15,7 @@ import java.util.Objects;
  * @param mutual true if clients and peers must show a certificate, too
  */
 @Stable
-public record TlsFiles(Path certificate, Path privateKey, Path trusted, boolean mutual) {
+public record TlsFiles(Path certificate, Path privateKey, Path trusted, boolean mutual) implements ClientTls {
     /** The one version of TLS that servers speak. */
     public static final String PROTOCOL = "TLSv1.3";
 
