@@ -1,6 +1,6 @@
 package io.quorate.server;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.Peer;
 import java.time.Duration;
 import java.util.Collection;
@@ -31,7 +31,8 @@ final class Drain {
      * @param timeout for all of them together; a shard that is not handed over by then elects a leader when this node is gone
      * @return how many were handed over
      */
-    static int run(Collection<HostedShard> shards, Function<Peer, CompletableFuture<Boolean>> stays, Duration timeout) {
+    static int run(
+            Collection<ManagedShard> shards, Function<Peer, CompletableFuture<Boolean>> stays, Duration timeout) {
         List<HandOver> all = shards.stream()
                 .filter(shard -> shard.status().leads())
                 .map(shard -> new HandOver(shard, timeout))

@@ -1,7 +1,7 @@
 package io.quorate.server;
 
 import io.quorate.statemachine.cluster.status.LeaderChoice;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.quorum.VoterSets;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class HandOver {
     private static final Logger log = LoggerFactory.getLogger(HandOver.class);
 
-    private final HostedShard shard;
+    private final ManagedShard shard;
     private final Duration timeout;
     private final VoterSets<PeerId> voters;
     private final PeerId self;
@@ -35,7 +35,7 @@ final class HandOver {
     private boolean begun;
 
     /** @param shard led by this node */
-    HandOver(HostedShard shard, Duration timeout) {
+    HandOver(ManagedShard shard, Duration timeout) {
         this.shard = shard;
         this.timeout = timeout;
         LogStatus status = shard.status();

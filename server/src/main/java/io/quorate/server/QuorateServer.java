@@ -138,7 +138,10 @@ public final class QuorateServer implements AutoCloseable {
                 opened,
                 new ConnectionLimitModule("HTTP change streams", () -> server.refusesStreams() || api.refusesFeeds())));
         NodeModules.attach(opened, new RuntimeSupport(samples));
-        health.watch(opened.identity().peer(), () -> opened.host().filter(host -> opened.isFormed()), opened::problem);
+        health.watch(
+                opened.identity().peer(),
+                () -> opened.host().filter(host -> opened.isFormed()).map(RatisShardHost::shards),
+                opened::problem);
         List<String> backupPlaces = settings.backups.places();
         Preflight.logInBackground(name, threads, found -> found.places("backupPlaces", backupPlaces));
         log.info("[{}] started, incarnation {}", name, opened.identity().incarnation());
@@ -309,6 +312,6 @@ public final class QuorateServer implements AutoCloseable {
 
     private void drain(RatisShardHost host) {
         host.announceStop();
-        Drain.run(host.all(), host::stays, drainTimeout);
+        Drain.run(host.shards().all(), host::stays, drainTimeout);
     }
 }

@@ -2,7 +2,7 @@ package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Incarnation;
@@ -47,7 +47,7 @@ class DrainTest {
     private CompletableFuture<Void> transfer = CompletableFuture.completedFuture(null);
     private boolean transferBreaks;
 
-    private HostedShard shard(Peer leader, Peer... others) {
+    private ManagedShard shard(Peer leader, Peer... others) {
         List<Peer> peers = Stream.concat(Stream.of(SELF), Stream.of(others)).toList();
         LogStatus status = new LogStatus(
                 SELF.id(),
@@ -72,7 +72,7 @@ class DrainTest {
             }
             return transfer;
         });
-        return planted(HostedShard.class, (called, args) -> switch (called) {
+        return planted(ManagedShard.class, (called, args) -> switch (called) {
             case "status" -> status;
             case "descriptor" -> descriptor;
             case "membership" -> membership;
@@ -91,7 +91,7 @@ class DrainTest {
                 (proxy, called, arguments) -> answers.call(called.getName(), arguments)));
     }
 
-    private int drain(HostedShard shard) {
+    private int drain(ManagedShard shard) {
         return Drain.run(List.of(shard), peer -> CompletableFuture.completedFuture(!stopping.contains(peer)), FOREVER);
     }
 
@@ -138,7 +138,7 @@ class DrainTest {
     @Test
     void aHandOverIsGivenUpOnceTheOthersStopToo() {
         transfer = new CompletableFuture<>();
-        HostedShard shard = shard(SELF, SECOND, THIRD);
+        ManagedShard shard = shard(SELF, SECOND, THIRD);
         CompletableFuture<Integer> drain = CompletableFuture.supplyAsync(() -> drain(shard));
         Awaitility.await("a hand-over").atMost(PATIENCE).until(() -> !asked.isEmpty());
         stopping.addAll(List.of(SECOND, THIRD));

@@ -139,7 +139,7 @@ class AutomaticFailoverTest {
         QuorateNode returned = nodes.start(1).node();
         awaitDone(Kind.DELETE_REPLICA, 4);
         awaitDone(Kind.RESTORE_CHUNK_USE, 1);
-        assertThat(returned.host().orElseThrow().all()).isEmpty();
+        assertThat(returned.host().orElseThrow().shards().all()).isEmpty();
         assertThat(run("nodes list")).doesNotContain("chunks: none");
         run("raid get paxos fragile --save " + directory.resolve("output"));
         assertThat(directory.resolve("output")).hasSameBinaryContentAs(input);

@@ -8,7 +8,7 @@ import io.quorate.failover.backup.BackupSettings;
 import io.quorate.server.QuorateServer;
 import io.quorate.statemachine.app.ApplyContext;
 import io.quorate.statemachine.cluster.protocol.AdminReplies;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.own.MemoryState;
 import io.quorate.statemachine.own.OwnState;
@@ -89,7 +89,7 @@ final class BackupCluster extends LocalCluster {
         String name = await().atMost(TIMEOUT)
                 .until(
                         () -> replicas("meta").stream()
-                                .map(HostedShard::status)
+                                .map(ManagedShard::status)
                                 .filter(LogStatus::leads)
                                 .findAny(),
                         Optional::isPresent)

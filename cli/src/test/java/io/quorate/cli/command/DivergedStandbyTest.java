@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -96,7 +96,7 @@ class DivergedStandbyTest {
         }
     }
 
-    private static HostedShard primary(String shard) {
+    private static ManagedShard primary(String shard) {
         return two.a.replicas(shard).get(0);
     }
 

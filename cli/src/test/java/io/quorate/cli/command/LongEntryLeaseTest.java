@@ -8,7 +8,7 @@ import io.quorate.failover.arbiter.core.LeaseTiming;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
@@ -83,7 +83,7 @@ class LongEntryLeaseTest {
                         && replica(west, shard).shipping().standing().standby()));
     }
 
-    private static HostedShard replica(LocalCluster site, String shard) {
+    private static ManagedShard replica(LocalCluster site, String shard) {
         return site.replica("n1", shard).orElseThrow();
     }
 

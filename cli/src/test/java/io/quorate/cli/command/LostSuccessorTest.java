@@ -14,7 +14,7 @@ import io.quorate.failover.rejoin.RejoinOptions;
 import io.quorate.failover.rejoin.RejoinPreparation;
 import io.quorate.failover.rejoin.RejoinRequest;
 import io.quorate.failover.rejoin.StandbyRejoin;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
@@ -93,7 +93,7 @@ class LostSuccessorTest {
                 .readTree(nodes.run("kv put s " + key + " acknowledged --json" + atA))
                 .required("lsn")
                 .asLong();
-        HostedShard primary = nodes.replica("a", "s").orElseThrow();
+        ManagedShard primary = nodes.replica("a", "s").orElseThrow();
         await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> primary.slots().get(0).slot().confirmed().value() >= written);
     }

@@ -9,7 +9,7 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
@@ -85,7 +85,7 @@ class MirrorOutcomesTest {
         return get.status() == 0 ? Optional.of(get.out().strip()) : Optional.empty();
     }
 
-    private static HostedShard source() {
+    private static ManagedShard source() {
         return nodes.replicas("source").get(0);
     }
 

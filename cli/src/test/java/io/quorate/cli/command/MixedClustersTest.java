@@ -165,7 +165,7 @@ class MixedClustersTest {
             try (LocalCluster stranger = startStranger("d", first.address(1))) {
                 assertThatThrownBy(() -> who(client)).hasMessageContaining("not to cluster " + id);
                 assertWrongCluster(() -> admin.typed().removeShard(SHARD));
-                assertThat(stranger.host("d").find(SHARD)).isPresent();
+                assertThat(stranger.host("d").shards().find(SHARD)).isPresent();
             }
         }
     }
@@ -184,7 +184,7 @@ class MixedClustersTest {
             assertThat(run("kv get s who" + server).out().strip()).isEqualTo("a");
 
             run("peers remove s n2" + server);
-            assertThat(stranger.host("e").find(SHARD)).isPresent();
+            assertThat(stranger.host("e").shards().find(SHARD)).isPresent();
         }
     }
 }

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.node.ShardSnapshot;
@@ -319,7 +319,7 @@ class RaidCommandsTest {
         }
     }
 
-    private static HostedShard leader(String shard) {
+    private static ManagedShard leader(String shard) {
         return await().atMost(TwoClusters.PATIENCE)
                 .until(
                         () -> cluster.replicas(shard).stream()

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +95,7 @@ class RecoverCommandTest {
         assertThat(result.findValuesAsText("treatment")).containsExactly("NONE", "NONE", "NONE", "REBUILD");
         assertThat(result.findValuesAsText("generation")).endsWith("2000001");
         assertThat(ok("kv scan orders").out()).contains("early", "kept-too");
-        HostedShard orders = cluster.replicas("orders").get(0);
+        ManagedShard orders = cluster.replicas("orders").get(0);
         assertThat(orders.shipping().standing().history().life())
                 .as("timelines")
                 .isEqualTo(3);

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.tls.TestCertificates;
 import io.quorate.server.tls.TlsMaterial;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
@@ -77,7 +77,7 @@ class TlsStandbyTest {
                     .containsPattern(problem));
         }
         for (String name : List.of("orders", "second")) {
-            HostedShard standby = two.b.replicas(name).get(0);
+            ManagedShard standby = two.b.replicas(name).get(0);
             assertThat(standby.status().applied()).isEqualTo(Lsn.ZERO);
             assertThat(standby.shipping().primary()).isEmpty();
         }

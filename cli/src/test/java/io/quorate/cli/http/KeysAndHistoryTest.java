@@ -8,7 +8,7 @@ import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvWriteException;
@@ -71,7 +71,7 @@ class KeysAndHistoryTest {
                 status, "topology apply " + Files.writeString(directory.resolve("topology.yaml"), topology) + " --yes");
     }
 
-    private HostedShard replica(String shard) {
+    private ManagedShard replica(String shard) {
         return nodes.replica("n1", shard).orElseThrow();
     }
 

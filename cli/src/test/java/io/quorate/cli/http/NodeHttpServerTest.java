@@ -13,7 +13,7 @@ import io.quorate.server.http.WalEndpoint;
 import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.metrics.MetricsPage;
 import io.quorate.server.tls.TlsMaterial;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.ship.HttpShipping;
@@ -301,12 +301,12 @@ class NodeHttpServerTest {
     /** A node of a cluster that has no shard yet. */
     private static final class NothingServed implements ShardDirectory {
         @Override
-        public Optional<HostedShard> find(ShardId shard) {
+        public Optional<ManagedShard> find(ShardId shard) {
             return Optional.empty();
         }
 
         @Override
-        public List<HostedShard> all() {
+        public List<ManagedShard> all() {
             return List.of();
         }
     }

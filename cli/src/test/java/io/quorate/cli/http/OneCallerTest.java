@@ -11,7 +11,7 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.own.OwnState;
 import io.quorate.statemachine.own.StatefulApplication;
 import io.quorate.statemachine.store.StateStoreException;
@@ -190,7 +190,7 @@ class OneCallerTest {
     @Test
     void aShardWithoutAFreeSessionIsAFindingUntilOneIsClosed() {
         nodes.run("shards create crowded");
-        HostedShard shard = nodes.replica("n1", "crowded").orElseThrow();
+        ManagedShard shard = nodes.replica("n1", "crowded").orElseThrow();
         LogRecord open = LogRecord.sessionless(EntryKind.SESSION_OPEN, BatchSequencer.sessionOpenPayload(3_600_000));
         List<AppendOutcome> opened =
                 append(shard, Collections.nCopies(SessionLimits.FEATURE_LEVEL_1.maxSessions(), open));
@@ -203,7 +203,7 @@ class OneCallerTest {
         nodes.run("status");
     }
 
-    private static List<AppendOutcome> append(HostedShard shard, List<LogRecord> records) {
+    private static List<AppendOutcome> append(ManagedShard shard, List<LogRecord> records) {
         Stream<CompletableFuture<AppendOutcome>> outcomes =
                 records.stream().map(record -> shard.append(record, WriteConcern.MAJORITY, LocalCluster.TIMEOUT));
         return outcomes.toList().stream().map(CompletableFuture::join).toList();

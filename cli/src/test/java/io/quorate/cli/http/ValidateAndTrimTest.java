@@ -9,7 +9,7 @@ import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.client.OrderedWriter;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.log.AppendOutcome;
@@ -100,7 +100,7 @@ class ValidateAndTrimTest {
         return client.shard(new ShardId(name));
     }
 
-    private HostedShard replica(String shard) {
+    private ManagedShard replica(String shard) {
         return nodes.replica("n1", shard).orElseThrow();
     }
 

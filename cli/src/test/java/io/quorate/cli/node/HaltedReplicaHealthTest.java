@@ -12,7 +12,7 @@ import io.quorate.failover.detector.HealthSettings;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.topology.ShardId;
@@ -47,7 +47,8 @@ class HaltedReplicaHealthTest {
             failover.addListener(events::add);
             admin.init(1);
             admin.typed().createShard(SHARD, "throwing", List.of(), 1);
-            HostedShard replica = node.host().orElseThrow().find(SHARD).orElseThrow();
+            ManagedShard replica =
+                    node.host().orElseThrow().shards().find(SHARD).orElseThrow();
 
             await().atMost(ample).untilAsserted(() -> {
                 replica.append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8("x")), WriteConcern.MAJORITY, brief);

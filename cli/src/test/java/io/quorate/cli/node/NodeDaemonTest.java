@@ -12,7 +12,7 @@ import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.tls.TestCertificates;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.net.PortInUseException;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.kv.KvApplication;
@@ -82,8 +82,8 @@ class NodeDaemonTest {
         return HttpClient.newHttpClient().send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
     }
 
-    private static HostedShard orders(NodeDaemon node) {
-        return node.node().host().orElseThrow().find(ORDERS).orElseThrow();
+    private static ManagedShard orders(NodeDaemon node) {
+        return node.node().host().orElseThrow().shards().find(ORDERS).orElseThrow();
     }
 
     @Test

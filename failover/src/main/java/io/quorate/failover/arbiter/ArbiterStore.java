@@ -3,7 +3,7 @@ package io.quorate.failover.arbiter;
 import io.quorate.failover.arbiter.ArbiterProtocol.Voted;
 import io.quorate.failover.arbiter.core.ArbiterRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvEntry;
@@ -30,7 +30,7 @@ final class ArbiterStore {
     private ArbiterStore() {}
 
     /** Applies a rule to a record atomically, and answers with the result. */
-    static Voted update(HostedShard shard, UUID id, UnaryOperator<ArbiterRecord> rule) {
+    static Voted update(ManagedShard shard, UUID id, UnaryOperator<ArbiterRecord> rule) {
         if (!shard.descriptor().application().equals("kv")
                 || shard.descriptor().shard().equals(MetadataShard.ID)) {
             throw ArbiterProtocol.refused("shard " + shard.descriptor().shard()
@@ -51,13 +51,13 @@ final class ArbiterStore {
                 AdminError.CONFLICT, "the arbiter's record changed during each of " + MAX_ATTEMPTS + " attempts");
     }
 
-    private static Optional<Bytes> read(HostedShard shard, Bytes key) {
+    private static Optional<Bytes> read(ManagedShard shard, Bytes key) {
         QueryResult result = ArbiterProtocol.await(
                 shard.query(KvQuery.get(key).encode(), ReadConsistency.LINEARIZABLE, ArbiterProtocol.POLL_TIMEOUT));
         return ((KvResult.Found) KvResult.decode(result.value())).entry().map(KvEntry::value);
     }
 
-    private static boolean write(HostedShard shard, KvCommand command) {
+    private static boolean write(ManagedShard shard, KvCommand command) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, command.encode());
         AppendOutcome outcome =
                 ArbiterProtocol.await(shard.append(record, WriteConcern.MAJORITY, ArbiterProtocol.CHANGE_TIMEOUT));

@@ -3,7 +3,7 @@ package io.quorate.failover.arbiter;
 import io.quorate.failover.arbiter.core.GuardStage;
 import io.quorate.failover.arbiter.core.GuardTerms;
 import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.wal.engine.ThreadOwner.Stop;
@@ -45,12 +45,12 @@ final class GuardDuties implements AutoCloseable {
                 TICK_MILLIS));
     }
 
-    private synchronized void tick(Collection<HostedShard> replicas) {
+    private synchronized void tick(Collection<ManagedShard> replicas) {
         if (workers.isShutdown()) {
             return;
         }
         Map<DutyKey, GuardTerms> wanted = new HashMap<>();
-        for (HostedShard replica : replicas) {
+        for (ManagedShard replica : replicas) {
             if (replica.ordering() == Ordering.TOTAL) {
                 GuardedShard shard = new GuardedShard(replica);
                 shard.terms()

@@ -2,7 +2,7 @@ package io.quorate.failover.arbiter;
 
 import io.quorate.failover.arbiter.core.GuardStage;
 import io.quorate.failover.arbiter.core.GuardTerms;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardFencing;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.node.ops.VersionOperations;
@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** A replica on this node, seen as a primary or a standby. Blocking; failures are {@code AdminException}s. */
-record GuardedShard(HostedShard replica) {
+record GuardedShard(ManagedShard replica) {
     ShardId name() {
         return replica.descriptor().shard();
     }

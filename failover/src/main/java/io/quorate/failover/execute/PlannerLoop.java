@@ -13,7 +13,7 @@ import io.quorate.failover.plan.RebalanceForecast;
 import io.quorate.failover.plan.RebalanceOrder;
 import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.engine.ThreadOwner.Stop;
@@ -62,7 +62,7 @@ final class PlannerLoop {
     }
 
     void tick() {
-        Optional<HostedShard> replica = node.shards().find(MetadataShard.ID);
+        Optional<ManagedShard> replica = node.shards().find(MetadataShard.ID);
         Optional<PlannerInput> input =
                 replica.map(MetadataShard::local).flatMap(this::refresh).map(now -> input(now, now.policy()));
         if (input.isPresent() && replica.orElseThrow().status().leads()) {

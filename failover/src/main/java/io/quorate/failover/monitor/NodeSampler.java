@@ -8,7 +8,7 @@ import io.quorate.failover.detector.ReplicaVitals;
 import io.quorate.failover.detector.ShardAssessment;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.PeerId;
@@ -50,7 +50,7 @@ final class NodeSampler {
 
     LocalSample sample(HealthReport last) {
         readChanges();
-        Optional<HostedShard> metadata = node.shards().find(MetadataShard.ID);
+        Optional<ManagedShard> metadata = node.shards().find(MetadataShard.ID);
         Map<PeerId, String> addresses = new HashMap<>();
         if (metadata.isPresent()) {
             addresses.putAll(membersOf(last.shards()));
@@ -108,7 +108,7 @@ final class NodeSampler {
         }
     }
 
-    private ReplicaVitals vitals(HostedShard replica) {
+    private ReplicaVitals vitals(ManagedShard replica) {
         ShardDescriptor shard = replica.descriptor();
         LogStatus status = replica.status();
         Optional<String> problem =
@@ -136,7 +136,7 @@ final class NodeSampler {
     }
 
     /** Reads the local replica, which needs no leader, and only after it has changed. */
-    private List<NodeRecord> registry(HostedShard replica) {
+    private List<NodeRecord> registry(ManagedShard replica) {
         MetadataShard metadata = MetadataShard.local(replica);
         long applied = metadata.appliedLsn();
         if (applied != registryLsn) {

@@ -9,7 +9,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
@@ -122,7 +122,7 @@ public final class RejoinModule implements NodeModule {
         return AdminOperation.EMPTY;
     }
 
-    private static List<ClusterFinding> findings(HostedShard metadata) {
+    private static List<ClusterFinding> findings(ManagedShard metadata) {
         try {
             return MetadataShard.local(metadata).list(PREFIX).values().stream()
                     .map(json -> finding(decode(json)))

@@ -17,7 +17,7 @@ import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.concurrent.Completions;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
@@ -101,7 +101,7 @@ final class ClusterGateway implements AutoCloseable {
     Optional<List<ClusterFinding>> findings() {
         return node.shards()
                 .find(ShardId.METADATA)
-                .map(HostedShard::status)
+                .map(ManagedShard::status)
                 .filter(metadata -> metadata.leads() || metadata.leader().isEmpty())
                 .flatMap(metadata -> survey.recent().join())
                 .map(ClusterStatus::findings);

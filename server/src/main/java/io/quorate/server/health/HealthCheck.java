@@ -2,9 +2,9 @@ package io.quorate.server.health;
 
 import io.quorate.statemachine.authority.Ruling;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardDirectory;
-import io.quorate.statemachine.raft.RatisShardHost;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.Ordering;
@@ -58,9 +58,9 @@ public final class HealthCheck {
     }
 
     /** What is served now. */
-    public Collection<HostedShard> shards() {
+    public Collection<ManagedShard> shards() {
         return watched.flatMap(w -> w.shards().get())
-                .<Collection<HostedShard>>map(ShardDirectory::all)
+                .<Collection<ManagedShard>>map(ShardDirectory::all)
                 .orElse(List.of());
     }
 
@@ -68,7 +68,7 @@ public final class HealthCheck {
     public NodeHealth look() {
         List<ShardHealth> answers = new ArrayList<>();
         Map<String, String> unreadable = new TreeMap<>();
-        for (HostedShard shard : shards()) {
+        for (ManagedShard shard : shards()) {
             String name = shard.descriptor().shard().value();
             try {
                 ShardHealth own = shard.ordering() == Ordering.PER_ORIGIN
@@ -96,11 +96,10 @@ public final class HealthCheck {
     }
 
     /** A shard that is being removed does not count, or its removal would take all of its nodes out of a load balancer. */
-    private Optional<String> refusalOf(HostedShard shard) {
+    private Optional<String> refusalOf(ManagedShard shard) {
         return watched.flatMap(w -> w.shards().get())
-                .map(shards -> shards instanceof RatisShardHost host
-                        ? host.shards().authority().rule(shard)
-                        : Ruling.SERVE)
+                .map(shards ->
+                        shards instanceof ShardHost host ? host.authority().rule(shard) : Ruling.SERVE)
                 .filter(ruling -> ruling != Ruling.SERVE && ruling != Ruling.WAIT_FOR_DELETION)
                 .map(ruling -> ruling.describe(shard.descriptor(), node));
     }

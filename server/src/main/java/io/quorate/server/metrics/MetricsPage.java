@@ -14,7 +14,7 @@ import io.prometheus.client.hotspot.ThreadExports;
 import io.quorate.server.health.HealthCheck;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.metrics.MetricName;
 import io.quorate.statemachine.metrics.RatisMetricsBridge;
 import java.io.IOException;
@@ -132,7 +132,7 @@ public final class MetricsPage {
 
     private Map<String, String> shardsByGroup() {
         Map<String, String> names = new TreeMap<>();
-        for (HostedShard shard : health.shards()) {
+        for (ManagedShard shard : health.shards()) {
             names.put(
                     RaftGroupId.valueOf(shard.descriptor().groupId()).toString(),
                     shard.descriptor().shard().value());

@@ -4,7 +4,7 @@ import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import io.quorate.server.health.NodeHealth;
 import io.quorate.server.health.ShardHealth;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.LogStatus;
 import java.util.ArrayList;
@@ -55,10 +55,10 @@ final class ShardCollector extends Collector {
     }
 
     /** Names the engine of each shard, so that a query can tell which shards need a leader. */
-    static MetricFamilySamples engines(Collection<HostedShard> shards) {
+    static MetricFamilySamples engines(Collection<ManagedShard> shards) {
         GaugeMetricFamily family = new GaugeMetricFamily(
                 "quorate_shard_engine", "Always 1; the label names the shard's engine.", List.of("engine", "shard"));
-        for (HostedShard shard : shards) {
+        for (ManagedShard shard : shards) {
             ShardDescriptor descriptor = shard.descriptor();
             family.addMetric(
                     List.of(descriptor.consensus().engine(), descriptor.shard().value()), 1);

@@ -6,7 +6,7 @@ import com.codahale.metrics.Timer;
 import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.store.StateStoreFactory;
 import java.util.Collection;
@@ -37,9 +37,9 @@ final class StoreMetrics {
         rocksDb = stores instanceof RocksDbStateStoreFactory rocks ? Optional.of(rocks) : Optional.empty();
     }
 
-    synchronized List<MetricFamilySamples> collect(Collection<HostedShard> shards) {
+    synchronized List<MetricFamilySamples> collect(Collection<ManagedShard> shards) {
         double pendingBytes = 0;
-        for (HostedShard shard : shards) {
+        for (ManagedShard shard : shards) {
             pendingBytes += gauge(shard, "quorate.store.compaction.pending.bytes");
             stallSeconds.update(shard.metrics(), gauge(shard, "quorate.store.stall.seconds.total"));
             if (UsageMetrics.metric(shard, "quorate.apply") instanceof Timer apply) {
@@ -81,7 +81,7 @@ final class StoreMetrics {
                         rocksDb.map(RocksDbStateStoreFactory::usedBytes).orElse(0L)));
     }
 
-    private static double gauge(HostedShard shard, String name) {
+    private static double gauge(ManagedShard shard, String name) {
         return UsageMetrics.metric(shard, name) instanceof Gauge<?> gauge && gauge.getValue() instanceof Number value
                 ? value.doubleValue()
                 : 0;

@@ -3,7 +3,7 @@ package io.quorate.server.metrics;
 import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.GaugeMetricFamily;
 import io.quorate.statemachine.app.Inspectable.Backlog;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.wal.log.Ordering;
 import java.util.Collection;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.List;
 final class TableMetrics {
     private TableMetrics() {}
 
-    static List<MetricFamilySamples> collect(Collection<HostedShard> shards) {
+    static List<MetricFamilySamples> collect(Collection<ManagedShard> shards) {
         List<String> labels = List.of("outbox", "shard");
         GaugeMetricFamily pending = new GaugeMetricFamily(
                 "quorate_outbox_pending_events", "Events that no relay has delivered, up to 100,000.", labels);

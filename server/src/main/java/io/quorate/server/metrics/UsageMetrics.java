@@ -8,7 +8,7 @@ import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.GaugeMetricFamily;
 import io.quorate.statemachine.cluster.status.BuildInfo;
 import io.quorate.statemachine.cluster.status.NodeUsage;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.metrics.MetricName;
 import io.quorate.statemachine.metrics.RecentSnapshot;
 import io.quorate.statemachine.node.ops.ModuleContext;
@@ -86,7 +86,7 @@ public final class UsageMetrics implements NodeModule {
     @Override
     public void stop() {}
 
-    List<MetricFamilySamples> collect(Collection<HostedShard> shards, MetricsLevel level) {
+    List<MetricFamilySamples> collect(Collection<ManagedShard> shards, MetricsLevel level) {
         GaugeMetricFamily build = new GaugeMetricFamily(
                 "quorate_build_info",
                 "Always 1; the labels name the release, the commit, the Maven version and the newest feature level.",
@@ -98,7 +98,7 @@ public final class UsageMetrics implements NodeModule {
                 new GaugeMetricFamily("quorate_shard_data_bytes", "Size of the replica's own files.", List.of("shard"));
         size().ifPresent(measured -> {
             total.addMetric(List.of(), measured.disk().dataBytes());
-            for (HostedShard shard : shards) {
+            for (ManagedShard shard : shards) {
                 Optional.ofNullable(measured.byGroup()
                                 .get(shard.descriptor().groupId().toString()))
                         .ifPresent(bytes -> each.addMetric(
@@ -141,11 +141,11 @@ public final class UsageMetrics implements NodeModule {
         }
     }
 
-    private NodeUsage.Writes writes(Collection<HostedShard> shards) {
+    private NodeUsage.Writes writes(Collection<ManagedShard> shards) {
         long entries = 0;
         long batches = 0;
         long nanos = 0;
-        for (HostedShard shard : shards) {
+        for (ManagedShard shard : shards) {
             if (!shard.descriptor().shard().equals(ShardId.METADATA)
                     && metric(shard, "quorate.batch.records") instanceof Histogram records
                     && metric(shard, "quorate.batch.answer") instanceof Timer answers) {
@@ -161,7 +161,7 @@ public final class UsageMetrics implements NodeModule {
                 TimeUnit.NANOSECONDS.toMicros(nanos));
     }
 
-    static Metric metric(HostedShard shard, String name) {
+    static Metric metric(ManagedShard shard, String name) {
         return shard.metrics()
                 .getMetrics()
                 .get(MetricName.of(name)

@@ -1,6 +1,6 @@
 package io.quorate.server.support;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.service.AdminError;
@@ -29,7 +29,7 @@ public final class DaemonSupport implements NodeModule {
     @Override
     public void start(ModuleContext node) {
         log.ifPresent(own -> own.nameShards(
-                () -> node.shards().all().stream().map(HostedShard::descriptor).toList()));
+                () -> node.shards().all().stream().map(ManagedShard::descriptor).toList()));
         node.serve(
                 SupportOps.DAEMON,
                 limit -> new SupportOps.DaemonReport(
@@ -46,7 +46,7 @@ public final class DaemonSupport implements NodeModule {
     private static Set<String> names(ModuleContext node) {
         Set<String> names = new HashSet<>(node.shards().addresses().addresses());
         names.add(node.address());
-        for (HostedShard shard : node.shards().all()) {
+        for (ManagedShard shard : node.shards().all()) {
             ShardDescriptor descriptor = shard.descriptor();
             names.addAll(
                     List.of(descriptor.shard().value(), descriptor.consensus().engine()));

@@ -3,7 +3,7 @@ package io.quorate.statemachine.ship;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.tests.cluster.InProcessCluster;
 import io.quorate.tests.cluster.Ledger;
@@ -99,7 +99,7 @@ class ArchiveOutageTest {
         Remote remote = new Remote(store);
         try (InProcessCluster cluster =
                 new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
-            HostedShard leader = cluster.leader(cluster.found(1, "s1", Ledger.NAME));
+            ManagedShard leader = cluster.leader(cluster.found(1, "s1", Ledger.NAME));
             Archiver archiver =
                     new Archiver(slotOf(leader), place -> remote, new Backoff(1, 1000), 7, new ThreadOwner());
             archiver.start();
@@ -133,7 +133,7 @@ class ArchiveOutageTest {
         Path place = directory.resolve("archive");
         try (InProcessCluster cluster =
                 new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
-            HostedShard leader = cluster.leader(cluster.found(1, "s1", Ledger.NAME));
+            ManagedShard leader = cluster.leader(cluster.found(1, "s1", Ledger.NAME));
             Archiver archiver = new Archiver(
                     slotOf(leader),
                     name -> new DirectoryArchiveStore(place),
@@ -155,7 +155,7 @@ class ArchiveOutageTest {
     }
 
     /** One entry is more than its backlog, and so waits for no other. */
-    private SlotSource slotOf(HostedShard leader) {
+    private SlotSource slotOf(ManagedShard leader) {
         String target = "archive:" + directory.resolve("archive") + " flush=1 backlog=1000";
         leader.raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE).join();
         leader.changeSlot(new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, target, false), PATIENCE)
@@ -163,7 +163,7 @@ class ArchiveOutageTest {
         return new SlotSource(leader, SLOT, target);
     }
 
-    private Lsn appendForAnHour(HostedShard leader) {
+    private Lsn appendForAnHour(ManagedShard leader) {
         Lsn last = Lsn.ZERO;
         for (int i = 1; i <= APPENDS_MEANWHILE; i++) {
             last = append(leader);
@@ -175,7 +175,7 @@ class ArchiveOutageTest {
         return last;
     }
 
-    private Lsn append(HostedShard leader) {
+    private Lsn append(ManagedShard leader) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8(acknowledged.size() + "x".repeat(10_000)));
         Committed committed = (Committed)
                 leader.append(record, WriteConcern.MAJORITY, PATIENCE).join();
@@ -183,15 +183,15 @@ class ArchiveOutageTest {
         return committed.lsn();
     }
 
-    private static ShipProgress progress(HostedShard leader) {
+    private static ShipProgress progress(ManagedShard leader) {
         return leader.shipping().progress(SLOT).orElseThrow();
     }
 
-    private static Lsn confirmed(HostedShard leader) {
+    private static Lsn confirmed(ManagedShard leader) {
         return leader.slots().get(0).slot().confirmed();
     }
 
-    private static void awaitConfirmed(HostedShard leader, Lsn lsn) {
+    private static void awaitConfirmed(ManagedShard leader, Lsn lsn) {
         await("entry " + lsn + " is archived").atMost(PATIENCE).until(() -> confirmed(leader), lsn::equals);
     }
 

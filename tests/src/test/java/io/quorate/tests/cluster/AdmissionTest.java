@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.topology.ShardDescriptor;
@@ -62,7 +62,7 @@ class AdmissionTest {
         return LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text));
     }
 
-    private static CompletableFuture<AppendOutcome> append(HostedShard shard, String text, Duration timeout) {
+    private static CompletableFuture<AppendOutcome> append(ManagedShard shard, String text, Duration timeout) {
         return shard.append(record(text), WriteConcern.MAJORITY, timeout);
     }
 
@@ -88,7 +88,7 @@ class AdmissionTest {
                         new InProcessCluster(place, List.of(() -> new Ledger(gate)), AdmissionTest::slowToGiveUp);
                 ApplyGate opened = gate) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             LeaderEpoch epoch = new LeaderEpoch(leader);
             List<CompletableFuture<AppendOutcome>> appends = new ArrayList<>();
             epoch.whileLeading(() -> {
@@ -126,7 +126,7 @@ class AdmissionTest {
     }
 
     /** Appends the entry that the gate holds. Its short deadline passes in the queue as long as the new leader is not ready. */
-    private static AppendOutcome hold(HostedShard leader) {
+    private static AppendOutcome hold(ManagedShard leader) {
         return Awaitility.await("the entry is logged")
                 .atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
@@ -145,7 +145,7 @@ class AdmissionTest {
                 ApplyGate opened = gate) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
             String node = cluster.awaitLeader(shard);
-            HostedShard leader = cluster.shard(node, shard);
+            ManagedShard leader = cluster.shard(node, shard);
             List<CompletableFuture<AppendOutcome>> handed =
                     List.of(append(leader, "hold", TIMEOUT), append(leader, "behind it", TIMEOUT));
             CompletableFuture<AppendOutcome> queued = append(leader, "queued", TIMEOUT);
@@ -172,7 +172,7 @@ class AdmissionTest {
                 new InProcessCluster(directory, List.of(Ledger::new), AdmissionTest::slowToGiveUp)) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
             String alone = cluster.awaitLeader(shard);
-            HostedShard leader = cluster.shard(alone, shard);
+            ManagedShard leader = cluster.shard(alone, shard);
             assertThat(answer(append(leader, "before", TIMEOUT))).isInstanceOf(Committed.class);
             List<String> others = cluster.runningNodes().stream()
                     .filter(node -> !node.equals(alone))

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveManifest;
@@ -50,7 +50,7 @@ class ArchiveForkTest {
     private Path directory;
 
     private InProcessCluster cluster;
-    private HostedShard leader;
+    private ManagedShard leader;
 
     @BeforeEach
     void start() {
@@ -120,11 +120,11 @@ class ArchiveForkTest {
     }
 
     /** Restarts a shard's only node from a checkpoint, after which it no longer has the entry. */
-    static HostedShard dropLog(InProcessCluster nodes, HostedShard shard, Lsn entry) {
+    static ManagedShard dropLog(InProcessCluster nodes, ManagedShard shard, Lsn entry) {
         shard.checkpoint(PATIENCE).join();
         nodes.stop("n1");
         nodes.start("n1");
-        HostedShard restarted = nodes.leader(shard.descriptor());
+        ManagedShard restarted = nodes.leader(shard.descriptor());
         assertThatThrownBy(() -> restarted
                         .shipping()
                         .tail(entry, new SliceLimits(1, 1), PATIENCE)

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.codahale.metrics.Counting;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.ship.ArchiveRestore;
 import io.quorate.statemachine.ship.ArchiveRestore.Until;
@@ -85,7 +85,7 @@ class ArchiverTest {
                         directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity());
                 Shipping shipping = new Shipping(cluster)) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             Archive.PieceWriter forgotten = Archive.open(new DirectoryArchiveStore(place), shard.shard(), Ledger.NAME)
                     .begin(Kind.LOG, "forgotten");
             forgotten.put(Bytes.utf8("never read"));
@@ -134,7 +134,7 @@ class ArchiverTest {
         }
     }
 
-    private static Lsn archived(Shipping shipping, HostedShard leader) {
+    private static Lsn archived(Shipping shipping, ManagedShard leader) {
         Lsn lsn = append(leader, "entry");
         await().atMost(PATIENCE).until(() -> shipping.progress(leader.descriptor(), SLOT)
                 .filter(now -> now.applied().compareTo(lsn) >= 0)
@@ -166,11 +166,11 @@ class ArchiverTest {
                 .until(() -> Archive.find(store).orElseThrow().manifest().end().compareTo(last) >= 0);
     }
 
-    private static void archiveTo(Path place, HostedShard leader) {
+    private static void archiveTo(Path place, ManagedShard leader) {
         archiveTo(place, leader, "flush=1");
     }
 
-    private static void archiveTo(Path place, HostedShard leader, String settings) {
+    private static void archiveTo(Path place, ManagedShard leader, String settings) {
         LeaderEpoch epoch = new LeaderEpoch(leader);
         epoch.join(leader.raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE));
         String target = "archive:" + place + " " + settings;
@@ -217,7 +217,7 @@ class ArchiverTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             archiveTo(place, leader);
             if (begunByAnother) {
                 archiveUnconfirmed(place, leader);
@@ -253,7 +253,7 @@ class ArchiverTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             archiveTo(place, leader, "flush=3600");
             Lsn created = leader.status().applied();
             try (Shipping shipping = new Shipping(cluster)) {
@@ -293,7 +293,7 @@ class ArchiverTest {
     }
 
     /** As a leader that archives the first entry and ends before it can confirm that. */
-    private static void archiveUnconfirmed(Path place, HostedShard leader) throws IOException {
+    private static void archiveUnconfirmed(Path place, ManagedShard leader) throws IOException {
         Lsn lsn = new Lsn(1);
         ShippedEntries first = leader.shipping()
                 .shipped(
@@ -322,7 +322,7 @@ class ArchiverTest {
                 Shipping shipping = new Shipping(cluster)) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
             ShardDescriptor other = cluster.openEverywhere("s2", Ledger.NAME, List.of(cluster.peer("n1")));
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             archiveTo(place, leader, "flush=3600 backlog=1000");
             Lsn large = append(leader, "x".repeat(200_000));
 
@@ -349,18 +349,18 @@ class ArchiverTest {
         }
     }
 
-    private static void awaitBackPressure(HostedShard leader) {
+    private static void awaitBackPressure(ManagedShard leader) {
         await().atMost(PATIENCE)
                 .until(() -> offer(leader, "more") instanceof Rejected rejected
                         && rejected.reason() == RejectReason.ARCHIVE_BEHIND);
     }
 
-    private static AppendOutcome offer(HostedShard leader, String text) {
+    private static AppendOutcome offer(ManagedShard leader, String text) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text));
         return leader.append(record, WriteConcern.MAJORITY, PATIENCE).join();
     }
 
-    private static Lsn append(HostedShard leader, String text) {
+    private static Lsn append(ManagedShard leader, String text) {
         return ((Committed) offer(leader, text)).lsn();
     }
 
@@ -380,7 +380,7 @@ class ArchiverTest {
                         new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), SlotTest::forgetful);
                 Shipping shipping = new Shipping(cluster)) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             archiveTo(place, leader);
             await("something is archived").atMost(PATIENCE).until(() -> Archive.find(store)
                     .isPresent());
@@ -413,7 +413,7 @@ class ArchiverTest {
     private String digestOfRestored(Archive archive) throws IOException {
         try (InProcessCluster other =
                 new InProcessCluster(directory.resolve("other"), List.of(Ledger::new), UnaryOperator.identity())) {
-            HostedShard restored = other.leader(other.foundStandby(1, "again", Ledger.NAME));
+            ManagedShard restored = other.leader(other.foundStandby(1, "again", Ledger.NAME));
             new ArchiveRestore(archive, Optional.empty(), (applied, sentBytes) -> {})
                     .send(
                             restored.descriptor().shard(),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
@@ -84,7 +84,7 @@ class BadInputTest {
     }
 
     private static AppendOutcome append(String text) {
-        HostedShard leader = cluster.leader(shard);
+        ManagedShard leader = cluster.leader(shard);
         return leader.append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text)), WriteConcern.MAJORITY, TIMEOUT)
                 .join();
     }

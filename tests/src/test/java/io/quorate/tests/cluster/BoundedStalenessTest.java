@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -72,7 +72,7 @@ class BoundedStalenessTest {
                 : config;
     }
 
-    private HostedShard follower() {
+    private ManagedShard follower() {
         return cluster.shard(FOLLOWER, shard);
     }
 

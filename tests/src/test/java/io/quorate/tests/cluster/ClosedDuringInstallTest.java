@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -29,7 +29,7 @@ class ClosedDuringInstallTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard closed = cluster.leader(shard);
+            ManagedShard closed = cluster.leader(shard);
             long before = append(closed);
             RaftServer.Division division = ((RaftView) read(read(closed, "group"), "view")).division();
 
@@ -49,7 +49,7 @@ class ClosedDuringInstallTest {
         return field.get(owner);
     }
 
-    private static long append(HostedShard leader) {
+    private static long append(ManagedShard leader) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
         return ((Committed) leader.append(record, WriteConcern.MAJORITY, Duration.ofSeconds(30))
                         .join())

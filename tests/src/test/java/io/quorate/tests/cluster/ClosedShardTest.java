@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Rejected;
@@ -53,7 +53,7 @@ class ClosedShardTest {
                 new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
             String node = cluster.awaitLeader(shard);
-            HostedShard gone = cluster.shard(node, shard);
+            ManagedShard gone = cluster.shard(node, shard);
             Lsn last = ((Committed)
                             gone.append(RECORD, WriteConcern.MAJORITY, TIMEOUT).join())
                     .lsn();

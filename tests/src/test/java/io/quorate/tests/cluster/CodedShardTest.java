@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -85,7 +85,7 @@ class CodedShardTest {
     private void assertAllHoldEveryValue(InProcessCluster cluster, ShardDescriptor shard) {
         assertThat(Replicas.assertEqualState(cluster, shard)).isEqualTo(acknowledged.lastKey());
         for (String node : cluster.runningNodes()) {
-            HostedShard replica = cluster.shard(node, shard);
+            ManagedShard replica = cluster.shard(node, shard);
             acknowledged.forEach((lsn, value) -> {
                 Bytes held = replica.query(Ledger.key(lsn), ReadConsistency.EVENTUAL, PATIENCE)
                         .join()

@@ -10,7 +10,7 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.ship.ArchiveRestore;
 import io.quorate.topology.Peer;
 import io.quorate.topology.layout.Redundancy;
@@ -204,7 +204,7 @@ class ColdLogTest {
         List<Range> segments = cluster.leader().shipping().keptSegments();
         for (Range segment : segments) {
             Set<UUID> digests = new HashSet<>();
-            for (HostedShard member : cluster.members()) {
+            for (ManagedShard member : cluster.members()) {
                 assertThat(member.shipping().keptSegments()).isEqualTo(segments);
                 try (BlockFile file = member.shipping().open(segment)) {
                     byte[] bytes = new byte[(int) file.size()];
@@ -219,7 +219,7 @@ class ColdLogTest {
 
     private void checkpointUntilEachKeeps(int segments) {
         patiently("sealed segments on each member").ignoreExceptions().untilAsserted(() -> {
-            for (HostedShard member : cluster.members()) {
+            for (ManagedShard member : cluster.members()) {
                 assertThat(member.checkpoint(PATIENCE).join()).isGreaterThanOrEqualTo(written.lastKey());
                 assertThat(member.shipping().keptSegments()).hasSize(segments);
             }
@@ -281,7 +281,7 @@ class ColdLogTest {
     }
 
     private void assertTailOfEachMember() {
-        for (HostedShard member : cluster.members()) {
+        for (ManagedShard member : cluster.members()) {
             Map<Lsn, UUID> read = new TreeMap<>();
             for (Lsn next = written.firstKey(); next.compareTo(written.lastKey()) <= 0; ) {
                 LogSlice slice =
@@ -295,7 +295,7 @@ class ColdLogTest {
 
     /** The test of this test: with one holder too many stopped, no member has anything to read. */
     private void assertNowhereElse(Range segment) {
-        for (HostedShard member : cluster.members()) {
+        for (ManagedShard member : cluster.members()) {
             patiently("the consensus log is purged").untilAsserted(() -> assertThatThrownBy(
                             () -> member.tail(segment.first(), SliceLimits.DEFAULT, PATIENCE)
                                     .join())

@@ -6,7 +6,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.ClientThreads;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.metrics.MetricName;
 import io.quorate.statemachine.metrics.RatisMetricsBridge;
 import io.quorate.statemachine.raft.BatchLimits;
@@ -71,7 +71,7 @@ class ConnectionSharingTest {
 
     /** What the leader did so far. */
     private record Work(long batches, long entries, long flushes) {
-        static Work of(HostedShard leader) {
+        static Work of(ManagedShard leader) {
             MetricRegistry metrics = leader.metrics();
             long batches = metrics.getHistograms()
                     .get("quorate.batch.records;shard=s1")
@@ -80,7 +80,7 @@ class ConnectionSharingTest {
         }
 
         /** Times that Ratis made the log of this replica durable. */
-        private static long flushes(HostedShard leader) {
+        private static long flushes(ManagedShard leader) {
             String self = leader.status().self().toString();
             return RatisMetricsBridge.active().orElseThrow().metrics().getTimers().entrySet().stream()
                     .filter(timer -> {
@@ -119,7 +119,7 @@ class ConnectionSharingTest {
                         directory, List.of(() -> new Ledger(this::hold)), config -> pipeline(config, 1));
                 ClientThreads threads = ClientThreads.of(2)) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             String[] seeds = cluster.runningNodes().stream()
                     .map(node -> cluster.peer(node).address())
                     .toArray(String[]::new);
@@ -177,7 +177,7 @@ class ConnectionSharingTest {
 
     private void holdTheFirstAndFillThePipeline(InProcessCluster cluster, int pipeline) {
         ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-        HostedShard leader = cluster.leader(shard);
+        ManagedShard leader = cluster.leader(shard);
         // a leader that has just begun may still gather what comes: it is to be ready
         assertThat(append(leader, "first").join()).isInstanceOf(Committed.class);
         long before = leader.status().committedIndex();
@@ -204,11 +204,11 @@ class ConnectionSharingTest {
         Replicas.assertEqualState(cluster, shard);
     }
 
-    private static CompletableFuture<AppendOutcome> append(HostedShard leader, String text) {
+    private static CompletableFuture<AppendOutcome> append(ManagedShard leader, String text) {
         return leader.append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text)), WriteConcern.MAJORITY, PATIENCE);
     }
 
-    private static long gauge(HostedShard shard, String name) {
+    private static long gauge(ManagedShard shard, String name) {
         return ((Number) shard.metrics().getGauges().get(name + ";shard=s1").getValue()).longValue();
     }
 }

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -56,7 +56,7 @@ class ConsistencyTest {
         return cluster.onLeader(shard, leader -> leader.append(record, concern, timeout));
     }
 
-    private static String read(HostedShard replica, Lsn lsn, ReadConsistency consistency) {
+    private static String read(ManagedShard replica, Lsn lsn, ReadConsistency consistency) {
         return replica.query(Ledger.key(lsn), consistency, TIMEOUT)
                 .join()
                 .value()
@@ -95,7 +95,7 @@ class ConsistencyTest {
     @Test
     void concernOneDoesNotWaitForAnyOtherVoter() {
         String leading = cluster.awaitLeader(shard);
-        HostedShard leader = cluster.shard(leading, shard);
+        ManagedShard leader = cluster.shard(leading, shard);
         assertThat(append("everywhere", WriteConcern.ALL, TIMEOUT)).isInstanceOf(Committed.class);
         try (Partition partition = new Partition()) {
             partition.isolate(cluster.peer(leading).id().toString());
@@ -110,7 +110,7 @@ class ConsistencyTest {
 
     @Test
     void followersServeEachConsistencyWithWhatItPromises() {
-        HostedShard follower = cluster.shard(cluster.follower(shard), shard);
+        ManagedShard follower = cluster.shard(cluster.follower(shard), shard);
         Awaitility.await("whom another test cut off, and who may not have heard of the next leader yet")
                 .atMost(TIMEOUT)
                 .until(() -> follower.status().leader().isPresent());

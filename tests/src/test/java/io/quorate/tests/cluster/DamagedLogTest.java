@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -36,7 +36,7 @@ class DamagedLogTest {
         return config.withRaft(SmallSegments.keeping(40, 1L << 30)).withCheckpoints(Duration.ofDays(1), 1L << 40);
     }
 
-    private static void fill(HostedShard leader, int appends) {
+    private static void fill(ManagedShard leader, int appends) {
         Bytes payload = Bytes.wrap(new byte[12_000]);
         for (int i = 0; i < appends; i++) {
             assertThat(leader.append(LogRecord.sessionless(EntryKind.USER, payload), WriteConcern.MAJORITY, PATIENCE)

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -36,12 +36,12 @@ class DiskReserveTest {
     @TempDir
     Path directory;
 
-    private static AppendOutcome append(HostedShard leader, String text) {
+    private static AppendOutcome append(ManagedShard leader, String text) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text));
         return leader.append(record, WriteConcern.MAJORITY, PATIENCE).join();
     }
 
-    private static String read(HostedShard leader, Lsn lsn) {
+    private static String read(ManagedShard leader, Lsn lsn) {
         return leader.query(Ledger.key(lsn), ReadConsistency.LINEARIZABLE, PATIENCE)
                 .join()
                 .value()
@@ -65,7 +65,7 @@ class DiskReserveTest {
             cluster.stop("n1");
             reserve.set(Long.MAX_VALUE / 2);
             cluster.start("n1");
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
 
             for (SlotCommand freeing : List.of(
                     new SlotCommand(Operation.CONFIRM, "away", held, 0), SlotCommand.of(Operation.DROP, "away"))) {
@@ -86,7 +86,7 @@ class DiskReserveTest {
             cluster.stop("n1");
             reserve.set(Long.MAX_VALUE / 2);
             cluster.start("n1");
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             assertThat(append(leader, "second")).isInstanceOfSatisfying(Rejected.class, rejected -> {
                 assertThat(rejected.reason()).isEqualTo(RejectReason.DISK_FULL);
                 assertThat(rejected.message()).contains(cluster.directory("n1").toString(), "free some");

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
@@ -213,7 +213,7 @@ class EntryStreamTest {
             List<Peer> members = List.of(cluster.peer("n" + (1 + i % 2)), cluster.peer("n" + (2 - i % 2)));
             shards.add(cluster.openEverywhere("more" + i, Ledger.NAME, members));
         }
-        List<HostedShard> leaders =
+        List<ManagedShard> leaders =
                 shards.stream().map(more -> Replicas.leader(cluster, more)).toList();
         LogRecord entry = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
         for (int round = 0; round < 20; round++) {

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -35,7 +35,7 @@ class FailingListenerTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor descriptor = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard shard = cluster.leader(descriptor);
+            ManagedShard shard = cluster.leader(descriptor);
             List<LogRecord> records = Stream.of("one", "two", "three")
                     .map(text -> LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text)))
                     .toList();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.app.Application;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -100,7 +100,7 @@ class FinalCheckpointTest {
         try (InProcessCluster cluster = cluster()) {
             ShardDescriptor shard = cluster.found(1, "keys", Ledger.NAME);
             Lsn order = append(cluster, shard, "order");
-            HostedShard replica = cluster.leader(shard);
+            ManagedShard replica = cluster.leader(shard);
             replica.append(record("poison"), WriteConcern.MAJORITY, Duration.ofSeconds(1));
             await().atMost(TIMEOUT).until(() -> replica.status().health().isPresent());
 

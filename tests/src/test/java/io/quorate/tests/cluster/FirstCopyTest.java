@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.ship.Batching;
@@ -78,8 +78,8 @@ class FirstCopyTest {
         try (InProcessCluster node = new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             node.intercept("n1", wire);
             ShardDescriptor copy = node.foundStandby(1, "s2", Ledger.NAME);
-            HostedShard before = node.leader(node.bootstrap(1, "s1", Ledger.NAME));
-            HostedShard begun = node.leader(copy);
+            ManagedShard before = node.leader(node.bootstrap(1, "s1", Ledger.NAME));
+            ManagedShard begun = node.leader(copy);
             before.raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE)
                     .join();
             for (int i = 0; i < 5; i++) {
@@ -100,8 +100,8 @@ class FirstCopyTest {
                                 || begun.shipping().standing().copying());
             }
 
-            HostedShard primary = ArchiveForkTest.dropLog(node, before, new Lsn(2));
-            HostedShard standby = node.leader(copy);
+            ManagedShard primary = ArchiveForkTest.dropLog(node, before, new Lsn(2));
+            ManagedShard standby = node.leader(copy);
             Lsn last = primary.status().applied();
             wire.mended = true;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
@@ -58,7 +58,7 @@ class FoundingTest {
     }
 
     private static void assertWaitsToBeAdded(InProcessCluster cluster, String node, ShardDescriptor shard) {
-        HostedShard replica = cluster.shard(node, shard);
+        ManagedShard replica = cluster.shard(node, shard);
         assertThat(replica.status().peers()).as("configuration of " + node).isEmpty();
         long epoch = replica.status().epoch();
         if (SuiteEngine.isRaft()) { // A Paxos replica promises ballots, and learns its epoch from the log.
@@ -124,7 +124,7 @@ class FoundingTest {
             assertThatThrownBy(() -> cluster.host("n1").found(shard))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("was removed from shard s1");
-            assertThat(cluster.host("n1").all()).isEmpty();
+            assertThat(cluster.host("n1").shards().all()).isEmpty();
         }
     }
 

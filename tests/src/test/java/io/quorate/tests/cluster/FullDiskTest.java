@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.rocksdb.IdleStores;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
@@ -86,7 +86,7 @@ class FullDiskTest {
         Files.delete(directory.resolve(node).resolve("ballast"));
     }
 
-    private AppendOutcome append(HostedShard shard, Duration timeout) {
+    private AppendOutcome append(ManagedShard shard, Duration timeout) {
         String text = "entry " + ++written + " ".repeat(8000);
         AppendOutcome outcome = shard.append(
                         LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text)), WriteConcern.MAJORITY, timeout)
@@ -119,7 +119,7 @@ class FullDiskTest {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
             awaitCommit(cluster, shard);
             String node = cluster.awaitLeader(shard);
-            HostedShard leader = cluster.shard(node, shard);
+            ManagedShard leader = cluster.shard(node, shard);
             fill(node, RESERVE / 2);
             Awaitility.await("noticed").atMost(PATIENCE).until(() -> append(leader, SHORT) instanceof Rejected);
             assertThat(append(leader, SHORT)).isInstanceOfSatisfying(Rejected.class, rejected -> {

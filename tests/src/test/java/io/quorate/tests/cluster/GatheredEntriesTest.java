@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.topology.ShardDescriptor;
@@ -55,7 +55,7 @@ class GatheredEntriesTest {
                 GatheredEntriesTest::single);
     }
 
-    private static CompletableFuture<AppendOutcome> append(HostedShard leader, String text, Duration timeout) {
+    private static CompletableFuture<AppendOutcome> append(ManagedShard leader, String text, Duration timeout) {
         return leader.append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text)), WriteConcern.MAJORITY, timeout);
     }
 
@@ -70,7 +70,7 @@ class GatheredEntriesTest {
     }
 
     /** Appends while the first is held in apply, and waits until all are committed. */
-    private static List<CompletableFuture<AppendOutcome>> appendBehindHold(HostedShard leader, String... texts) {
+    private static List<CompletableFuture<AppendOutcome>> appendBehindHold(ManagedShard leader, String... texts) {
         long before = leader.status().committedIndex();
         List<CompletableFuture<AppendOutcome>> appends = Stream.concat(Stream.of("hold"), Stream.of(texts))
                 .map(text -> append(leader, text, TIMEOUT))
@@ -81,7 +81,7 @@ class GatheredEntriesTest {
         return appends;
     }
 
-    private static long storeBatches(HostedShard leader) {
+    private static long storeBatches(ManagedShard leader) {
         return leader.metrics().getTimers().get("quorate.apply;shard=s1").getCount();
     }
 
@@ -91,7 +91,7 @@ class GatheredEntriesTest {
                 InProcessCluster cluster = cluster(gate);
                 ApplyGate opened = gate) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             Lsn first = committed(append(leader, "alone", TIMEOUT));
             long before = storeBatches(leader);
             List<CompletableFuture<AppendOutcome>> appends = appendBehindHold(
@@ -115,7 +115,7 @@ class GatheredEntriesTest {
                 InProcessCluster cluster = cluster(gate);
                 ApplyGate opened = gate) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             committed(append(leader, "alone", TIMEOUT));
             long before = leader.status().committedIndex();
             List<CompletableFuture<AppendOutcome>> appends = appendBehindHold(leader, "a", "b");
@@ -129,7 +129,7 @@ class GatheredEntriesTest {
             assertThat(answer(poison)).isInstanceOf(Indeterminate.class);
             assertThat(answer(behind)).isInstanceOf(Indeterminate.class);
             for (String node : cluster.runningNodes()) {
-                HostedShard replica = cluster.shard(node, shard);
+                ManagedShard replica = cluster.shard(node, shard);
                 Awaitility.await("parked")
                         .atMost(TIMEOUT)
                         .until(() -> replica.status().health().isPresent());

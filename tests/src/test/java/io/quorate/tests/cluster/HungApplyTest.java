@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.app.Application;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
@@ -47,7 +47,7 @@ class HungApplyTest {
         return new InProcessCluster(directory, applications, UnaryOperator.identity()).using(Consensus.of(engine));
     }
 
-    private static CompletableFuture<AppendOutcome> append(HostedShard replica, String text) {
+    private static CompletableFuture<AppendOutcome> append(ManagedShard replica, String text) {
         return replica.append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text)), WriteConcern.MAJORITY, TIMEOUT);
     }
 
@@ -58,7 +58,7 @@ class HungApplyTest {
                 gate) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
             String first = cluster.awaitLeader(shard);
-            HostedShard hung = cluster.shard(first, shard);
+            ManagedShard hung = cluster.shard(first, shard);
             hanging.add(first);
 
             CompletableFuture<AppendOutcome> held = append(hung, "hold");

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -60,7 +60,7 @@ class HungLogTest {
             cluster.stop("n1");
             CodeInjectionForTesting.put(LOG_THREAD, (local, remote, arguments) -> hang());
             cluster.start("n1");
-            HostedShard hung = cluster.shard("n1", shard);
+            ManagedShard hung = cluster.shard("n1", shard);
             Awaitility.await("it says so").atMost(PATIENCE).until(() -> hung.status()
                     .health()
                     .filter(why -> why.contains("hangs"))

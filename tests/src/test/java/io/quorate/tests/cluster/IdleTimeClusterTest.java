@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.replica.StoredWallClock;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
@@ -130,7 +130,7 @@ class IdleTimeClusterTest {
 
     private void transferTo(String node) {
         await().atMost(PATIENCE).ignoreExceptions().until(() -> {
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             leader.membership()
                     .transferLeadership(cluster.peer(node).id(), PATIENCE)
                     .join();

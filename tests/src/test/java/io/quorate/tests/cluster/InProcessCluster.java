@@ -4,7 +4,7 @@ import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.raft.RatisSettings;
@@ -183,11 +183,12 @@ public final class InProcessCluster implements AutoCloseable {
 
     private GrpcServices.Customizer services(String node, RatisShardHost shards) {
         ServedNode self = new ServedNode(cluster, peers.get(node).id());
-        ClientService clients = new ClientService(self, shards, ShardLocator.neighbours(shards), StreamLimits.DEFAULT);
+        ClientService clients = new ClientService(
+                self, shards.shards(), ShardLocator.neighbours(shards.shards()), StreamLimits.DEFAULT);
         QuorateServices services = new QuorateServices(
                 clients,
                 new ShipService(
-                        shards,
+                        shards.shards(),
                         StreamLimits.DEFAULT,
                         shards.shards().preloads()::take,
                         shard -> List.of(),
@@ -250,19 +251,19 @@ public final class InProcessCluster implements AutoCloseable {
         return running.get(node);
     }
 
-    public HostedShard shard(String node, ShardDescriptor descriptor) {
-        return running.get(node).find(descriptor.shard()).orElseThrow();
+    public ManagedShard shard(String node, ShardDescriptor descriptor) {
+        return running.get(node).shards().find(descriptor.shard()).orElseThrow();
     }
 
     /** The node that leads, as its shard: waits for one. */
-    public HostedShard leader(ShardDescriptor descriptor) {
+    public ManagedShard leader(ShardDescriptor descriptor) {
         return shard(awaitLeader(descriptor), descriptor);
     }
 
     /** Makes one call on the leader, and repeats it on the next leader if a change of leaders {@linkplain LeaderEpoch#join interrupts} it. */
-    public <T> T onLeader(ShardDescriptor descriptor, Function<HostedShard, CompletableFuture<T>> call) {
+    public <T> T onLeader(ShardDescriptor descriptor, Function<ManagedShard, CompletableFuture<T>> call) {
         return LeaderEpoch.repeatAndGet(() -> {
-            HostedShard leader = leader(descriptor);
+            ManagedShard leader = leader(descriptor);
             return new LeaderEpoch(leader).join(call.apply(leader));
         });
     }
@@ -279,8 +280,8 @@ public final class InProcessCluster implements AutoCloseable {
     /** The node that leads now, if any does. Of two that believe so, it is the one with the later epoch. */
     public Optional<String> leaderNow(ShardDescriptor descriptor) {
         return running.values().stream()
-                .flatMap(host -> host.find(descriptor.shard()).stream())
-                .map(HostedShard::status)
+                .flatMap(host -> host.shards().find(descriptor.shard()).stream())
+                .map(ManagedShard::status)
                 .filter(LogStatus::leads)
                 .max(Comparator.comparingLong(LogStatus::epoch))
                 .map(status -> status.self().node().value());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.raft.RatisShardHost;
@@ -115,7 +115,7 @@ class InterruptedReplicaTest {
 
     private void add(Peer newcomer) {
         cluster.open("n2", joined);
-        HostedShard first = cluster.shard("n1", joined);
+        ManagedShard first = cluster.shard("n1", joined);
         if (first instanceof MultiMasterReplica replica) {
             ReplicaRoster roster = replica.group().roster().orElseThrow().with(newcomer);
             replica.group().configure(roster).join();
@@ -139,14 +139,15 @@ class InterruptedReplicaTest {
         try {
             RatisShardHost host = cluster.start("n2");
             assertThat(host.shards().damaged().reasons()).isEmpty();
-            assertThat(host.find(other.shard()).orElseThrow().status().health()).isEmpty();
+            assertThat(host.shards().find(other.shard()).orElseThrow().status().health())
+                    .isEmpty();
             host.found(own);
             if (beforeRemoval) {
                 host.join(joined);
-                assertThat(host.all()).hasSize(3);
+                assertThat(host.shards().all()).hasSize(3);
             } else {
                 host.remove(joined);
-                assertThat(host.all()).hasSize(2);
+                assertThat(host.shards().all()).hasSize(2);
             }
             cluster.stop("n2");
         } catch (IOException | RuntimeException | AssertionError e) {

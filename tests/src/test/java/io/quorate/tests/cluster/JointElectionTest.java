@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.sync.VoteMirror;
 import io.quorate.statemachine.shard.lifecycle.ReplicaLogs;
 import io.quorate.topology.Peer;
@@ -71,7 +71,7 @@ class JointElectionTest {
     private Partition partition;
     private InProcessCluster cluster;
     private ShardDescriptor shard;
-    private HostedShard leader;
+    private ManagedShard leader;
     private List<String> followers;
     private Peer newcomer;
 
@@ -96,7 +96,7 @@ class JointElectionTest {
         cluster.close();
     }
 
-    private static CompletableFuture<AppendOutcome> append(HostedShard replica, WriteConcern concern) {
+    private static CompletableFuture<AppendOutcome> append(ManagedShard replica, WriteConcern concern) {
         return replica.append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry")), concern, TIMEOUT);
     }
 
@@ -194,7 +194,7 @@ class JointElectionTest {
 
     @Test
     void aNewcomerWhoseDiskFailedStaysClosedWhenItIsAddedAgain() throws IOException {
-        HostedShard failing = cluster.shard("n4", shard);
+        ManagedShard failing = cluster.shard("n4", shard);
         Path vote = cluster.directory("n4").resolve("raft/" + shard.groupId() + "/current/" + VoteMirror.FILE_NAME);
         Files.delete(vote);
         Files.createDirectory(vote); // The leader's term cannot be stored.

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.raft.RatisSettings;
@@ -56,7 +56,7 @@ class LargestEntryTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(Ledger::new), LargestEntryTest::largest)) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             long epoch = leader.status().epoch();
             AppendOutcome one = leader.append(record(appender - MARGIN), WriteConcern.ALL, TIMEOUT)
                     .join();

@@ -33,7 +33,7 @@ class LostPaxosLogTest {
             cluster.stop("n1");
             DurableFiles.deleteTree(cluster.directory("n1").resolve("engines"));
             cluster.start("n1");
-            assertThat(cluster.host("n1").all()).isEmpty();
+            assertThat(cluster.host("n1").shards().all()).isEmpty();
             assertThat(cluster.host("n1").shards().damaged().reasons().get("kept"))
                     .contains("memory of its votes");
             assertThatThrownBy(() -> cluster.host("n1").join(removed)).hasMessageContaining("could not be read");

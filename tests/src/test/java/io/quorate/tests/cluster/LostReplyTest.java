@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -88,7 +88,7 @@ class LostReplyTest {
     }
 
     /** Behind an LSN, on one replica. */
-    private static Optional<Lsn> placeOf(String text, Lsn behind, HostedShard replica) {
+    private static Optional<Lsn> placeOf(String text, Lsn behind, ManagedShard replica) {
         Lsn last = replica.status().applied();
         for (Lsn lsn = behind.next(); lsn.compareTo(last) <= 0; lsn = lsn.next()) {
             Bytes found = replica.query(Ledger.key(lsn), ReadConsistency.EVENTUAL, PATIENCE)
@@ -178,7 +178,7 @@ class LostReplyTest {
 
     /** That of an entry appended now, past the client. */
     private long clusterTime() {
-        HostedShard leader = cluster.leader(shard);
+        ManagedShard leader = cluster.leader(shard);
         LogRecord clock = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("clock " + System.nanoTime()));
         AppendOutcome outcome =
                 leader.append(clock, WriteConcern.MAJORITY, PATIENCE).join();

@@ -36,13 +36,13 @@ class ManyShardsTest {
                 shards.add(cluster.openEverywhere(
                         "s" + i, Ledger.NAME, shards.get(0).peers()));
             }
-            assertThat(cluster.host("n1").all()).hasSize(SHARDS);
+            assertThat(cluster.host("n1").shards().all()).hasSize(SHARDS);
             try (QuorateClient client = cluster.client(UnaryOperator.identity())) {
                 appendToAll(client, shards, "first");
                 cluster.stop("n2");
                 appendToAll(client, shards, "without n2");
                 cluster.start("n2");
-                assertThat(cluster.host("n2").all()).hasSize(SHARDS);
+                assertThat(cluster.host("n2").shards().all()).hasSize(SHARDS);
                 appendToAll(client, shards, "with all");
             }
             for (ShardDescriptor shard : shards) {

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
@@ -45,7 +45,7 @@ class MembershipOutcomeTest {
                         new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
             String leader = cluster.awaitLeader(shard);
-            HostedShard deposed = cluster.shard(leader, shard);
+            ManagedShard deposed = cluster.shard(leader, shard);
             LogRecord record =
                     LogRecord.sessionless(EntryKind.USER, Bytes.utf8("its first configuration is committed"));
             deposed.append(record, WriteConcern.MAJORITY, PATIENCE).join();
@@ -61,7 +61,7 @@ class MembershipOutcomeTest {
             partition.heal();
 
             Awaitility.await("tried again until it is done").atMost(PATIENCE).until(() -> {
-                HostedShard now = cluster.leader(shard);
+                ManagedShard now = cluster.leader(shard);
                 return now.membership()
                         .put(fourth, PATIENCE)
                         .handle((done, failure) -> failure == null)
@@ -69,9 +69,9 @@ class MembershipOutcomeTest {
             });
             assertThat(cluster.leader(shard).status().peers()).hasSize(4).contains(fourth);
 
-            HostedShard leading = cluster.leader(shard);
+            ManagedShard leading = cluster.leader(shard);
             Peer away = cluster.peer(cluster.follower(shard));
-            HostedShard follower = cluster.shard(away.id().node().value(), shard);
+            ManagedShard follower = cluster.shard(away.id().node().value(), shard);
             assertThat(fate(follower.membership().remove(away.id(), PATIENCE)))
                     .as("not begun where nobody leads")
                     .isEqualTo(Fate.PASSING);

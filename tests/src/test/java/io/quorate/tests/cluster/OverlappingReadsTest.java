@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.ReadConsistency;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class OverlappingReadsTest {
                 : CompletableFuture.failedFuture(failure);
     }
 
-    private static CompletableFuture<?> oneAfterTheOther(HostedShard replica, int reads) {
+    private static CompletableFuture<?> oneAfterTheOther(ManagedShard replica, int reads) {
         CompletableFuture<?> last = CompletableFuture.completedFuture(null);
         for (int i = 0; i < reads; i++) {
             last = last.thenCompose(before -> replica.readBarrier(ReadConsistency.LINEARIZABLE, PATIENCE))
@@ -47,10 +47,10 @@ class OverlappingReadsTest {
                 config ->
                         config.withRaft(config.raft().withElectionTimeout(Duration.ofHours(1), Duration.ofHours(2))))) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            List<HostedShard> replicas = cluster.runningNodes().stream()
+            List<ManagedShard> replicas = cluster.runningNodes().stream()
                     .map(node -> cluster.shard(node, shard))
                     .toList();
-            for (HostedShard replica : replicas) {
+            for (ManagedShard replica : replicas) {
                 Awaitility.await("a first read")
                         .atMost(PATIENCE)
                         .ignoreExceptions()

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.client.BackPressure;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.topology.ShardDescriptor;
@@ -58,7 +58,7 @@ class OverloadTest {
 
     private InProcessCluster cluster;
     private ShardDescriptor shard;
-    private HostedShard leader;
+    private ManagedShard leader;
 
     /** How many appends ended in which way. */
     private static final class Tally {

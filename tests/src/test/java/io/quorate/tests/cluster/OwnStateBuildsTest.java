@@ -6,7 +6,7 @@ import static io.quorate.statemachine.host.ShardVerification.Result.NOT_COMPARED
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.host.ShardVerification;
 import io.quorate.topology.Consensus;
@@ -106,7 +106,7 @@ class OwnStateBuildsTest {
         return ((AppendOutcome.Committed) outcome).lsn();
     }
 
-    private HostedShard replica(String node) {
+    private ManagedShard replica(String node) {
         return cluster.shard(node, shard);
     }
 
@@ -185,7 +185,7 @@ class OwnStateBuildsTest {
         write("x");
         Replicas.awaitSameLsn(cluster, shard);
         assertThat(results()).containsExactly(EQUAL, DIFFERENT, EQUAL);
-        eventually().until(() -> cluster.host("n2").find(shard.shard()).isEmpty());
+        eventually().until(() -> cluster.host("n2").shards().find(shard.shard()).isEmpty());
     }
 
     @ParameterizedTest

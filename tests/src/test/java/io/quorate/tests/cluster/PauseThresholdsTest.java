@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.topology.ShardDescriptor;
@@ -35,7 +35,7 @@ class PauseThresholdsTest {
         }
     }
 
-    private static void assertThresholds(HostedShard replica) {
+    private static void assertThresholds(ManagedShard replica) {
         assertThat(replica)
                 .extracting("group.view", type(RaftView.class))
                 .extracting(RaftView::division, type(RaftServer.Division.class))

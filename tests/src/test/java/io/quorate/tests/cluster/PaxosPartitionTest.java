@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -49,7 +49,7 @@ class PaxosPartitionTest {
                 : config;
     }
 
-    private static Lsn write(HostedShard leader, String value) {
+    private static Lsn write(ManagedShard leader, String value) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8(value));
         return ((Committed)
                         leader.append(record, WriteConcern.MAJORITY, PATIENCE).join())
@@ -73,11 +73,11 @@ class PaxosPartitionTest {
                     .membership()
                     .transferLeadership(first.id(), PATIENCE)
                     .join();
-            HostedShard old = cluster.shard("n1", shard);
+            ManagedShard old = cluster.shard("n1", shard);
             Lsn before = write(old, "old");
 
             partition.isolate(first.id().toString());
-            HostedShard next = await("another leader")
+            ManagedShard next = await("another leader")
                     .atMost(PATIENCE)
                     .until(
                             () -> Stream.of("n2", "n3")
@@ -104,7 +104,7 @@ class PaxosPartitionTest {
         try (Partition partition = new Partition();
                 InProcessCluster cluster = cluster(UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             write(leader, "first");
             Replicas.awaitSameLsn(cluster, shard);
             Peer fourth = cluster.define("n4");

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -64,7 +64,7 @@ class PoisonEntryTest {
         return ((Committed) outcome).lsn();
     }
 
-    private static void awaitParked(HostedShard replica, Lsn behind) {
+    private static void awaitParked(ManagedShard replica, Lsn behind) {
         String health = Awaitility.await("parked")
                 .atMost(TIMEOUT)
                 .until(() -> replica.status().health().orElse(""), text -> !text.isEmpty());
@@ -88,7 +88,7 @@ class PoisonEntryTest {
             Lsn before = commit(cluster, shard, "good");
             String parked = cluster.follower(shard);
             Peer peer = cluster.peer(parked);
-            HostedShard replica = cluster.shard(parked, shard);
+            ManagedShard replica = cluster.shard(parked, shard);
             poisoned.add(parked);
             commit(cluster, shard, "poison 2");
             awaitParked(replica, before);
@@ -153,7 +153,7 @@ class PoisonEntryTest {
 
             // on the leader: it must not go on leading what it cannot apply
             String leader = cluster.awaitLeader(shard);
-            HostedShard parked = cluster.shard(leader, shard);
+            ManagedShard parked = cluster.shard(leader, shard);
             poisoned.add(leader);
             assertThat(parked.append(record("poison 2"), WriteConcern.MAJORITY, Duration.ofSeconds(1))
                             .join())

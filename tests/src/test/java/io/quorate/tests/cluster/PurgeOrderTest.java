@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.raft.RatisSettings;
@@ -131,7 +131,7 @@ class PurgeOrderTest {
                 config.wallClock());
     }
 
-    private static void fill(HostedShard shard) {
+    private static void fill(ManagedShard shard) {
         for (int i = 0; i < ENTRIES; i++) {
             LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8(i + " ".repeat(2000)));
             CompletableFuture<?> append = shard.append(record, WriteConcern.MAJORITY, PATIENCE);
@@ -145,7 +145,7 @@ class PurgeOrderTest {
     void theLogStaysUntilTheCheckpointIsDurable() {
         try (InProcessCluster cluster = new InProcessCluster(directory, List.of(Ledger::new), this::forgetful)) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard alone = cluster.leader(shard);
+            ManagedShard alone = cluster.leader(shard);
             fill(alone);
             CompletableFuture<Lsn> checkpoint = alone.checkpoint(PATIENCE);
             awaitBegun();
@@ -168,7 +168,7 @@ class PurgeOrderTest {
         durable.countDown();
         try (InProcessCluster cluster = new InProcessCluster(directory, List.of(Ledger::new), this::forgetful)) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard alone = cluster.leader(shard);
+            ManagedShard alone = cluster.leader(shard);
             fill(alone);
             assertThat(alone.checkpoint(PATIENCE)
                             .handle((lsn, failure) -> failure != null)

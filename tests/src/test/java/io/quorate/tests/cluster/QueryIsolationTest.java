@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -76,7 +76,7 @@ class QueryIsolationTest {
         }
     }
 
-    private static Lsn write(HostedShard shard, String value) {
+    private static Lsn write(ManagedShard shard, String value) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8(value));
         return ((Committed)
                         shard.append(record, WriteConcern.MAJORITY, PATIENCE).join())
@@ -89,7 +89,7 @@ class QueryIsolationTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(() -> twins), UnaryOperator.identity())) {
             ShardDescriptor descriptor = cluster.found(1, "s1", "twins");
-            HostedShard shard = cluster.leader(descriptor);
+            ManagedShard shard = cluster.leader(descriptor);
             Lsn seven = write(shard, "7");
             CompletableFuture<QueryResult> query =
                     CompletableFuture.supplyAsync(() -> shard.query(Bytes.EMPTY, ReadConsistency.LINEARIZABLE, PATIENCE)

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -41,7 +41,7 @@ class QuietShardTest {
         try (InProcessCluster cluster = new InProcessCluster(
                 directory, List.of(Ledger::new), config -> config.withCheckpoints(Duration.ofDays(1), 1L << 40))) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard alone = cluster.leader(shard);
+            ManagedShard alone = cluster.leader(shard);
             Path group = Replicas.checkpoints(cluster.directory("n1"), shard);
             for (int round = 1; round <= 5; round++) {
                 LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry " + round));

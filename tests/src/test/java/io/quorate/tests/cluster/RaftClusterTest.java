@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.ApplyResult;
@@ -62,7 +62,7 @@ class RaftClusterTest {
     }
 
     /** Appends 1,000 entries at once, checks that their LSNs have no gap, and returns the last. */
-    private static Lsn appendInOrder(HostedShard leader) {
+    private static Lsn appendInOrder(ManagedShard leader) {
         LeaderEpoch epoch = new LeaderEpoch(leader);
         long before = epoch.join(leader.readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT))
                 .value();
@@ -90,7 +90,7 @@ class RaftClusterTest {
             assertThat(first).isEqualTo(Lsn.ZERO);
             Lsn last = LeaderEpoch.repeatAndGet(() -> appendInOrder(cluster.leader(shard)));
             for (String node : cluster.runningNodes()) {
-                HostedShard replica = cluster.shard(node, shard);
+                ManagedShard replica = cluster.shard(node, shard);
                 Bytes value = cluster.onLeader(
                                 shard, leader -> replica.query(key(last), ReadConsistency.LINEARIZABLE, TIMEOUT))
                         .value();
@@ -122,7 +122,7 @@ class RaftClusterTest {
             List.of("n1", "n2", "n3").forEach(cluster::start);
             cluster.awaitLeader(shard);
             for (String node : cluster.runningNodes()) {
-                HostedShard replica = cluster.shard(node, shard);
+                ManagedShard replica = cluster.shard(node, shard);
                 Awaitility.await()
                         .atMost(TIMEOUT)
                         .until(() -> replica.status().applied().compareTo(acknowledged.lastKey()) >= 0);

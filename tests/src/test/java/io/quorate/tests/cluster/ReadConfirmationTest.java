@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.concurrent.DeferredWakeups;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.tests.cluster.ProbeGate.Mode;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -37,7 +37,7 @@ class ReadConfirmationTest {
 
     private final ProbeGate second = new ProbeGate();
     private final ProbeGate third = new ProbeGate();
-    private HostedShard leader;
+    private ManagedShard leader;
     private Lsn last;
 
     @Test

@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -47,7 +47,7 @@ class RemovalTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor first = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard before = cluster.leader(first);
+            ManagedShard before = cluster.leader(first);
             LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("of the first life"));
             before.append(record, WriteConcern.MAJORITY, PATIENCE).join();
             ShardDescriptor second = new ShardDescriptor(
@@ -57,14 +57,14 @@ class RemovalTest {
             // this node was away when the first life was removed, and hears of the second only
             cluster.host("n1").found(second);
 
-            assertThat(cluster.host("n1").all()).hasSize(1);
-            HostedShard after = cluster.leader(second);
+            assertThat(cluster.host("n1").shards().all()).hasSize(1);
+            ManagedShard after = cluster.leader(second);
             assertThat(after.descriptor().generation()).isEqualTo(second.generation());
             assertThat(after.status().applied()).isEqualTo(Lsn.ZERO);
             assertThatThrownBy(() -> cluster.host("n1").found(first)).hasMessageContaining("generation 1 is over");
             assertThatThrownBy(() -> cluster.host("n1").join(first)).hasMessageContaining("generation 1 is over");
             cluster.host("n1").remove(first.shard(), first.generation());
-            assertThat(cluster.host("n1").all())
+            assertThat(cluster.host("n1").shards().all())
                     .as("a late removal of the first life")
                     .hasSize(1);
             cluster.stop("n1");
@@ -93,7 +93,7 @@ class RemovalTest {
 
             cluster.start("n1");
 
-            assertThat(cluster.host("n1").find(new ShardId("s1"))).isEmpty();
+            assertThat(cluster.host("n1").shards().find(new ShardId("s1"))).isEmpty();
             assertThat(group).doesNotExist();
             assertThat(cluster.awaitLeader(other)).isEqualTo("n1");
             cluster.stop("n1");
@@ -107,7 +107,7 @@ class RemovalTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("once the leader is ready"));
             leader.append(record, WriteConcern.MAJORITY, PATIENCE).join();
             Peer leaving = cluster.peer(cluster.follower(shard));

@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -35,12 +35,12 @@ class ReplayingLeaderTest {
 
     private volatile CompletableFuture<Void> mayApply = CompletableFuture.completedFuture(null);
 
-    private static AppendOutcome createSlot(HostedShard leader) {
+    private static AppendOutcome createSlot(ManagedShard leader) {
         return leader.changeSlot(SlotCommand.of(SlotCommand.Operation.CREATE, "reader"), PATIENCE)
                 .join();
     }
 
-    private static AppendOutcome append(HostedShard leader) {
+    private static AppendOutcome append(ManagedShard leader) {
         return leader.append(StandbyPair.record("own"), WriteConcern.MAJORITY, PATIENCE)
                 .join();
     }
@@ -54,7 +54,7 @@ class ReplayingLeaderTest {
         try (InProcessCluster cluster = new InProcessCluster(
                 directory, List.of(() -> new Ledger(entry -> mayApply.join())), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard before = cluster.leader(shard);
+            ManagedShard before = cluster.leader(shard);
             append(before);
             await("a level that is too low indeed")
                     .atMost(PATIENCE)
@@ -65,7 +65,7 @@ class ReplayingLeaderTest {
             mayApply = new CompletableFuture<>();
             try {
                 cluster.start("n1");
-                HostedShard replaying = cluster.leader(shard);
+                ManagedShard replaying = cluster.leader(shard);
 
                 assertThat(replaying.status().versions().featureLevel()).isOne();
                 assertThat(createSlot(replaying)).matches(outcome -> isRejected(outcome, RejectReason.NOT_LEADER));
@@ -81,7 +81,7 @@ class ReplayingLeaderTest {
         try (InProcessCluster cluster = new InProcessCluster(
                 directory, List.of(() -> new Ledger(entry -> mayApply.join())), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.foundStandby(1, "s1", Ledger.NAME);
-            HostedShard before = cluster.leader(shard);
+            ManagedShard before = cluster.leader(shard);
             await("a standby indeed").atMost(PATIENCE).until(() -> isRejected(append(before), RejectReason.STANDBY));
             before.shipping()
                     .follow(new ShipRequest(shard.shard(), 0, Lsn.ZERO, MadeUpLog.shipped(1, 1)), PATIENCE)
@@ -92,7 +92,7 @@ class ReplayingLeaderTest {
             CompletableFuture<Lsn> read;
             try {
                 cluster.start("n1");
-                HostedShard replaying = cluster.leader(shard);
+                ManagedShard replaying = cluster.leader(shard);
 
                 assertThat(replaying.shipping().standing().standby()).isTrue();
                 assertThat(append(replaying)).matches(outcome -> isRejected(outcome, RejectReason.NOT_LEADER));

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.shard.lifecycle.ReplicaLogs;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.topology.Consensus;
@@ -34,7 +34,7 @@ public final class Replicas {
     private Replicas() {}
 
     /** Returns the leader's replica. Unlike {@link InProcessCluster#leader}, it does not pause if there is one, so it suits loops. */
-    static HostedShard leader(InProcessCluster cluster, ShardDescriptor shard) {
+    static ManagedShard leader(InProcessCluster cluster, ShardDescriptor shard) {
         return cluster.shard(cluster.leaderNow(shard).orElseGet(() -> cluster.awaitLeader(shard)), shard);
     }
 
@@ -86,7 +86,7 @@ public final class Replicas {
     }
 
     /** All that was acknowledged lies under its LSN, and nothing lies there twice. */
-    public static void assertExactlyOnce(HostedShard replica, Map<Lsn, String> acknowledged) {
+    public static void assertExactlyOnce(ManagedShard replica, Map<Lsn, String> acknowledged) {
         Lsn last = replica.status().applied();
         Map<String, Lsn> found = new HashMap<>();
         for (Lsn lsn = new Lsn(1); lsn.compareTo(last) <= 0; lsn = lsn.next()) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.ApplyResult;
@@ -96,7 +96,7 @@ class ReplicasTest {
                 .isInstanceOfSatisfying(Committed.class, committed -> acknowledged.put(committed.lsn(), payload));
     }
 
-    private HostedShard replica(String node) {
+    private ManagedShard replica(String node) {
         Replicas.awaitSameLsn(cluster, shard);
         return cluster.shard(node, shard);
     }

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.raft.RatisSettings;
@@ -85,7 +85,7 @@ class ReturningPeerTest {
         return cluster.peer(node).id().toString();
     }
 
-    private void write(HostedShard leader, WriteConcern concern, String text) {
+    private void write(ManagedShard leader, WriteConcern concern, String text) {
         String payload = text + " ".repeat(PAYLOAD_BYTES - text.length());
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8(payload));
         assertThat(leader.append(record, concern, PATIENCE).join())
@@ -96,7 +96,7 @@ class ReturningPeerTest {
     private void leaveAndComeBackHalfway(boolean forgetting) throws IOException {
         shard = cluster.found(3, "s1", Ledger.NAME);
         String leads = cluster.awaitLeader(shard);
-        HostedShard leader = cluster.shard(leads, shard);
+        ManagedShard leader = cluster.shard(leads, shard);
         List<String> followers = cluster.runningNodes().stream()
                 .filter(node -> !node.equals(leads))
                 .toList();
@@ -167,7 +167,7 @@ class ReturningPeerTest {
     @Test
     void ifItForgotThatItWasThereAnotherHistoryWouldBegin() throws IOException {
         leaveAndComeBackHalfway(true);
-        HostedShard other = cluster.shard(cutOff, shard);
+        ManagedShard other = cluster.shard(cutOff, shard);
         Awaitility.await("it leads with the vote of the one that forgot")
                 .atMost(PATIENCE)
                 .until(() -> other.status().leads());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.VersionSurvey;
 import io.quorate.tests.cluster.VersionedCounter.Build;
 import io.quorate.topology.Peer;
@@ -84,7 +84,7 @@ class RollingUpgradeTest {
                 .lsn();
     }
 
-    private static String read(HostedShard replica, Lsn lsn) {
+    private static String read(ManagedShard replica, Lsn lsn) {
         return replica.query(Ledger.key(lsn), new ReadConsistency.Session(lsn), PATIENCE)
                 .join()
                 .value()
@@ -143,7 +143,7 @@ class RollingUpgradeTest {
             Lsn before = commit(cluster, shard, "before");
             awaitRaised(cluster, shard);
             restart(cluster, follower, Build.OLD);
-            HostedShard parked = cluster.shard(follower, shard);
+            ManagedShard parked = cluster.shard(follower, shard);
             String health = Awaitility.await("parked")
                     .atMost(PATIENCE)
                     .until(() -> parked.status().health().orElse(""), text -> !text.isEmpty());
@@ -161,7 +161,7 @@ class RollingUpgradeTest {
             // a checkpoint of it is refused likewise: nothing is read from it, and the replica does not lead
             cluster.shard(follower, shard).checkpoint(PATIENCE).join();
             restart(cluster, follower, Build.OLD);
-            HostedShard refusing = cluster.shard(follower, shard);
+            ManagedShard refusing = cluster.shard(follower, shard);
             assertThat(refusing.status().health().orElse(""))
                     .contains("the state is of feature level 1, apply version 2", "supports apply versions 1, not 2");
             assertThatThrownBy(() -> refusing.query(Ledger.key(after), ReadConsistency.EVENTUAL, PATIENCE)
@@ -215,7 +215,7 @@ class RollingUpgradeTest {
             cluster.start("n4");
             cluster.open("n4", shard);
             cluster.leader(shard).membership().put(fresh, PATIENCE).join();
-            HostedShard refusing = cluster.shard("n4", shard);
+            ManagedShard refusing = cluster.shard("n4", shard);
             Awaitility.await("parked")
                     .atMost(PATIENCE)
                     .until(() -> refusing.status().health().orElse("").contains("supports apply versions 1, not 2"));

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -158,8 +158,8 @@ class SendDelayTest {
     @Test
     void aLeaderThatParksHandsItsLogOnBeforeItStepsDown() {
         startAndAppend(FOR_EVER);
-        HostedShard leader = cluster.leader(shard);
-        HostedShard spare = cluster.shard(followers().get(0), shard);
+        ManagedShard leader = cluster.leader(shard);
+        ManagedShard spare = cluster.shard(followers().get(0), shard);
 
         leader.append(LogRecord.sessionless(EntryKind.USER, POISON), WriteConcern.MAJORITY, PATIENCE);
 

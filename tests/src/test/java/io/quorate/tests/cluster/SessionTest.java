@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.log.AppendOutcome;
@@ -79,7 +79,7 @@ class SessionTest {
     void anAppendWhoseReplyWasLostIsAnsweredAgainWithTheSameLsnAndResultAndAppliedOnce() {
         WriterId writer = openSession(60_000);
         LogRecord record = record(writer, 1, "paid 5");
-        HostedShard leader = cluster.leader(shard);
+        ManagedShard leader = cluster.leader(shard);
         // nobody hears the answer to the first one
         leader.appendAll(List.of(record), WriteConcern.MAJORITY, TIMEOUT, (position, outcome) -> {});
         AppendOutcome again = append(record);
@@ -101,7 +101,7 @@ class SessionTest {
         LogRecord record = record(writer, 1, "twice at once");
 
         LeaderEpoch.repeat(() -> {
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             LeaderEpoch epoch = new LeaderEpoch(leader);
             List<CompletableFuture<AppendOutcome>> outcomes =
                     List.of(new CompletableFuture<>(), new CompletableFuture<>());
@@ -191,7 +191,7 @@ class SessionTest {
 
     /** Ends all sessions that were opened behind an LSN, at least one; returns the LSN up to which it looked. */
     private static Lsn endSessions(ShardDescriptor busy, Lsn behind) {
-        HostedShard leader = cluster.leader(busy);
+        ManagedShard leader = cluster.leader(busy);
         LeaderEpoch epoch = new LeaderEpoch(leader);
         Lsn last = epoch.join(leader.readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT));
         int ended = 0;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.codahale.metrics.Counting;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
@@ -46,7 +46,7 @@ class ShardMetricsTest {
                 assertThat(gauge(leader, "quorate.batcher.queued.bytes;shard=s1"))
                         .isZero();
             }
-            HostedShard replica = cluster.leader(shard);
+            ManagedShard replica = cluster.leader(shard);
             MetricRegistry leader = replica.metrics();
             // what is measured is counted behind its answer
             Awaitility.await().atMost(PATIENCE).untilAsserted(() -> assertThat(count(leader, "batch.records"))
@@ -62,7 +62,7 @@ class ShardMetricsTest {
             replica.checkpoint(PATIENCE).join();
             Awaitility.await().atMost(PATIENCE).until(() -> count(leader, "checkpoint") == 1);
 
-            HostedShard follower = cluster.shard(cluster.follower(shard), shard);
+            ManagedShard follower = cluster.shard(cluster.follower(shard), shard);
             LogRecord stray = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("stray"));
             follower.append(stray, WriteConcern.MAJORITY, PATIENCE).join();
             assertThat(count(follower.metrics(), "rejects;reason=not_leader")).isOne();

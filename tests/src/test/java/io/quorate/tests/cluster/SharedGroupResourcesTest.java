@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
@@ -70,7 +70,7 @@ class SharedGroupResourcesTest {
     private static void assertStored(InProcessCluster cluster, ShardDescriptor shard, int number, int round) {
         Bytes get = KvQuery.get(key(round)).encode();
         Bytes answer = LeaderEpoch.repeatAndGet(() -> {
-                    HostedShard leader = Replicas.leader(cluster, shard);
+                    ManagedShard leader = Replicas.leader(cluster, shard);
                     return new LeaderEpoch(leader).join(leader.query(get, ReadConsistency.LINEARIZABLE, PATIENCE));
                 })
                 .value();

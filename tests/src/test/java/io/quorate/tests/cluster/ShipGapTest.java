@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.wire.WireMessage;
 import io.quorate.wal.log.Bytes;
@@ -106,8 +106,8 @@ class ShipGapTest {
         try (InProcessCluster first = cluster("a");
                 InProcessCluster second = cluster("b")) {
             second.intercept("n1", wire);
-            HostedShard primary = first.leader(first.found(1, "s1", Ledger.NAME));
-            HostedShard standby = second.leader(second.foundStandby(1, "s1", Ledger.NAME));
+            ManagedShard primary = first.leader(first.found(1, "s1", Ledger.NAME));
+            ManagedShard standby = second.leader(second.foundStandby(1, "s1", Ledger.NAME));
             String target = second.peer("n1").address() + " compress=zstd batch=10," + ENTRY_BYTES + ",0";
             primary.raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE)
                     .join();

@@ -29,7 +29,7 @@ final class Shipping implements AutoCloseable {
         while (!closed) {
             for (String node : cluster.runningNodes()) {
                 Optional.ofNullable(cluster.host(node))
-                        .ifPresent(host -> shippers(node).look(host.all()));
+                        .ifPresent(host -> shippers(node).look(host.shards().all()));
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
         }

@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.sync.AppliedBound;
 import io.quorate.statemachine.raft.sync.CommittedFloor;
 import io.quorate.statemachine.shard.apply.SkipMark;
@@ -52,13 +52,13 @@ class SkipReplayTest {
         return LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text));
     }
 
-    private static String awaitParked(HostedShard replica) {
+    private static String awaitParked(ManagedShard replica) {
         return Awaitility.await("parked")
                 .atMost(PATIENCE)
                 .until(() -> replica.status().health().orElse(""), text -> !text.isEmpty());
     }
 
-    private static void assertDiverged(HostedShard replica) {
+    private static void assertDiverged(ManagedShard replica) {
         assertThat(replica.status().health().orElse("")).contains("which the others skip", "rebuild it");
         assertThatThrownBy(() -> replica.query(Ledger.key(new Lsn(1)), ReadConsistency.EVENTUAL, PATIENCE)
                         .join())

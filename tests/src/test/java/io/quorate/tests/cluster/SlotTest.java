@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.codahale.metrics.Gauge;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.topology.Peer;
@@ -65,7 +65,7 @@ class SlotTest {
     }
 
     /** What a replica has of the application's entries behind an LSN, by LSN. */
-    private static Map<Lsn, String> read(HostedShard replica, Lsn behind, Lsn last) {
+    private static Map<Lsn, String> read(ManagedShard replica, Lsn behind, Lsn last) {
         Map<Lsn, String> read = new TreeMap<>();
         Lsn next = behind.next();
         while (next.compareTo(last) <= 0) {
@@ -154,7 +154,7 @@ class SlotTest {
 
                 Lsn last = Replicas.awaitSameLsn(cluster, shard);
                 change(cluster, shard, new SlotCommand(Operation.CONFIRM, "reader", last, 0));
-                HostedShard leader = cluster.leader(shard);
+                ManagedShard leader = cluster.leader(shard);
                 assertThat(leader.slots())
                         .extracting(status -> status.slot().confirmed())
                         .containsExactly(last);
@@ -164,7 +164,7 @@ class SlotTest {
         }
     }
 
-    private static boolean isGone(HostedShard replica, Lsn lsn) {
+    private static boolean isGone(ManagedShard replica, Lsn lsn) {
         return replica.tail(lsn, SliceLimits.DEFAULT, Duration.ZERO)
                 .handle((slice, failure) -> failure != null && failure.getCause() instanceof LogTruncatedException)
                 .join();

@@ -8,7 +8,7 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -111,7 +111,7 @@ class SlowQueryTest {
         }
     }
 
-    private static Lsn write(HostedShard shard, String value) {
+    private static Lsn write(ManagedShard shard, String value) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8(value));
         return ((Committed)
                         shard.append(record, WriteConcern.MAJORITY, PATIENCE).join())
@@ -131,7 +131,7 @@ class SlowQueryTest {
         application.mayEnd = new CountDownLatch(1);
     }
 
-    private static void othersAreServed(HostedShard shard) {
+    private static void othersAreServed(ManagedShard shard) {
         Lsn written = write(shard, "meanwhile");
         for (ReadConsistency consistency :
                 List.of(ReadConsistency.EVENTUAL, new ReadConsistency.Session(written), ReadConsistency.LINEARIZABLE)) {
@@ -143,7 +143,7 @@ class SlowQueryTest {
     @Test
     void aSlowQueryDelaysNoAppendAndNoOtherQueryHoweverItCameToBeReady() throws InterruptedException {
         ShardDescriptor descriptor = cluster.bootstrap(3, "ready", "slow");
-        HostedShard leader = cluster.leader(descriptor);
+        ManagedShard leader = cluster.leader(descriptor);
         Lsn first = write(leader, "first");
 
         // ready at once, in the caller's thread

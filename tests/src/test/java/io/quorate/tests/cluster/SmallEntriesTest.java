@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.compat.LogCache;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.topology.Peer;
@@ -42,7 +42,7 @@ class SmallEntriesTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             Object group = read(leader, "group");
             RaftServer.Division division = ((RaftView) read(group, "view")).division();
             LogCache cache = new LogCache(division);
@@ -69,9 +69,9 @@ class SmallEntriesTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(2, "s1", Ledger.NAME);
-            HostedShard witness = addWitness(cluster, shard);
+            ManagedShard witness = addWitness(cluster, shard);
             shrink(read(read(read(witness, "group"), "resources"), "caches"));
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             String away = leader.status().self().node().value().equals("n1") ? "n2" : "n1";
             cluster.stop(away);
             long lacked = leader.status().committedIndex() + 1;
@@ -102,7 +102,7 @@ class SmallEntriesTest {
         }
     }
 
-    private static HostedShard addWitness(InProcessCluster cluster, ShardDescriptor shard) {
+    private static ManagedShard addWitness(InProcessCluster cluster, ShardDescriptor shard) {
         Peer witness = cluster.define("n3").withRole(Role.WITNESS);
         cluster.start("n3");
         cluster.open("n3", shard.forJoining(witness));
@@ -136,7 +136,7 @@ class SmallEntriesTest {
     }
 
     /** Returns the last outcome. */
-    private static AppendOutcome tryAppend(HostedShard leader, int count) {
+    private static AppendOutcome tryAppend(ManagedShard leader, int count) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
         return IntStream.range(0, count)
                 .mapToObj(i ->
@@ -145,7 +145,7 @@ class SmallEntriesTest {
                 .get(count - 1);
     }
 
-    private static long append(HostedShard leader, int count) {
+    private static long append(ManagedShard leader, int count) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
         long lsn = 0;
         for (int i = 0; i < count; i++) {

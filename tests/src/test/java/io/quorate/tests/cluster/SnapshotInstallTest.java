@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -89,7 +89,7 @@ class SnapshotInstallTest {
                 new InProcessCluster(directory, List.of(Ledger::new), config -> SlotTest.forgetful(config)
                         .withCheckpoints(Duration.ofDays(1), 1L << 40))) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard alone = cluster.leader(shard);
+            ManagedShard alone = cluster.leader(shard);
             long before = Replicas.firstLoggedIndex(cluster, "n1", shard);
             Bytes payload = Bytes.wrap(new byte[12_000]);
             for (int i = 0; i < 1200; i++) { // more than the entries that are kept behind a checkpoint

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.Peer;
@@ -49,7 +49,7 @@ class StagingTest {
     @TempDir
     Path directory;
 
-    private static Committed append(HostedShard leader, String text, WriteConcern concern, Duration timeout) {
+    private static Committed append(ManagedShard leader, String text, WriteConcern concern, Duration timeout) {
         return (Committed) leader.append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text)), concern, timeout)
                 .join();
     }
@@ -65,7 +65,7 @@ class StagingTest {
         return peer;
     }
 
-    private static void awaitApplied(HostedShard replica, Committed entry) {
+    private static void awaitApplied(ManagedShard replica, Committed entry) {
         await().atMost(PATIENCE).until(() -> replica.status().applied().equals(entry.lsn()));
     }
 
@@ -85,8 +85,8 @@ class StagingTest {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
             append(cluster.leader(shard), "alone", WriteConcern.ALL, PATIENCE);
             Peer second = letObserve(cluster, shard, "n2");
-            HostedShard observer = cluster.shard("n2", shard);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard observer = cluster.shard("n2", shard);
+            ManagedShard leader = cluster.leader(shard);
             awaitApplied(observer, append(leader, "observed", WriteConcern.ALL, PATIENCE));
 
             long joint = leader.status().committedIndex() + 3; // behind the two by which the observer leaves
@@ -122,7 +122,7 @@ class StagingTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             append(leader, "alone", WriteConcern.ALL, PATIENCE);
             Peer second = letObserve(cluster, shard, "n2");
             cluster.stop("n2");
@@ -148,7 +148,7 @@ class StagingTest {
                 InProcessCluster cluster =
                         new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             append(leader, "alone", WriteConcern.ALL, PATIENCE);
             Peer second = letObserve(cluster, shard, "n2");
             // Raft takes the observer out in two entries before it gives it a vote. Paxos promotes it in one step.
@@ -182,7 +182,7 @@ class StagingTest {
             cluster.start("n2");
             ShardDescriptor shard =
                     cluster.openEverywhere("s1", Ledger.NAME, List.of(first, second.withRole(Role.OBSERVER)));
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             append(leader, "observed", WriteConcern.ALL, PATIENCE);
             cluster.stop("n2");
 
@@ -211,7 +211,7 @@ class StagingTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             append(leader, "alone", WriteConcern.ALL, PATIENCE);
             AtomicLong last = new AtomicLong(Long.MAX_VALUE);
             AtomicInteger lost = new AtomicInteger();
@@ -265,7 +265,7 @@ class StagingTest {
                 InProcessCluster cluster =
                         new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             append(leader, "before", WriteConcern.ALL, PATIENCE);
             Peer fourth = cluster.define("n4");
             cluster.start("n4");
@@ -289,7 +289,7 @@ class StagingTest {
 
             partition.heal();
             added.join();
-            HostedShard leading = cluster.leader(shard);
+            ManagedShard leading = cluster.leader(shard);
             assertThat(leading.status().peers()).hasSize(4).contains(fourth);
             assertThat(append(leading, "all four", WriteConcern.ALL, PATIENCE).missing())
                     .isEmpty();

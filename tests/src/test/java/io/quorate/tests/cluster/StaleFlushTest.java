@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -46,7 +46,7 @@ class StaleFlushTest {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
             String slow = cluster.awaitLeader(shard);
             String id = cluster.peer(slow).id().toString();
-            HostedShard leader = cluster.shard(slow, shard);
+            ManagedShard leader = cluster.shard(slow, shard);
             leader.append(record("everywhere"), WriteConcern.ALL, PATIENCE).join();
             partition.isolate(id);
             int lost = 0; // on its disk, and nowhere else
@@ -70,7 +70,7 @@ class StaleFlushTest {
             cluster.start(slow);
             partition.heal();
             try {
-                HostedShard next = cluster.leader(shard);
+                ManagedShard next = cluster.leader(shard);
                 next.append(record("the next leader is ready"), WriteConcern.MAJORITY, PATIENCE)
                         .join();
                 Awaitility.await("the slow one hears of it").atMost(PATIENCE).until(() -> cluster.shard(slow, shard)

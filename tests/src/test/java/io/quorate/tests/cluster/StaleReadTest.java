@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
@@ -65,12 +65,12 @@ class StaleReadTest {
                 config.raft().withElectionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(first ? 60 : 2)));
     }
 
-    private static Lsn write(HostedShard shard, String value) {
+    private static Lsn write(ManagedShard shard, String value) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8(value));
         return ((Committed) new LeaderEpoch(shard).join(shard.append(record, WriteConcern.MAJORITY, PATIENCE))).lsn();
     }
 
-    private static Lsn read(InProcessCluster cluster, ShardDescriptor shard, HostedShard replica) {
+    private static Lsn read(InProcessCluster cluster, ShardDescriptor shard, ManagedShard replica) {
         return cluster.onLeader(shard, leader -> replica.readBarrier(ReadConsistency.LINEARIZABLE, PATIENCE));
     }
 
@@ -79,7 +79,7 @@ class StaleReadTest {
         partition.heal();
         PeerId first = cluster.peer("n1").id();
         cluster.onLeader(shard, leader -> leader.membership().transferLeadership(first, PATIENCE));
-        HostedShard old = cluster.shard("n1", shard);
+        ManagedShard old = cluster.shard("n1", shard);
         LeaderEpoch epoch = new LeaderEpoch(old);
         Lsn before = write(old, "old");
         assertThat(epoch.join(old.readBarrier(ReadConsistency.LINEARIZABLE, PATIENCE)))
@@ -94,18 +94,18 @@ class StaleReadTest {
     }
 
     /** Waits until n2 or n3 leads. */
-    private static HostedShard successor(InProcessCluster cluster, ShardDescriptor shard) {
+    private static ManagedShard successor(InProcessCluster cluster, ShardDescriptor shard) {
         String node = Awaitility.await("another leads")
                 .atMost(PATIENCE)
                 .until(() -> cluster.awaitLeader(shard), leader -> !leader.equals("n1"));
         return cluster.shard(node, shard);
     }
 
-    private static ReadUnavailableException refusedRead(HostedShard replica) {
+    private static ReadUnavailableException refusedRead(ManagedShard replica) {
         return refusedRead(replica, PATIENCE);
     }
 
-    private static ReadUnavailableException refusedRead(HostedShard replica, Duration timeout) {
+    private static ReadUnavailableException refusedRead(ManagedShard replica, Duration timeout) {
         Throwable failure = replica.readBarrier(ReadConsistency.LINEARIZABLE, timeout)
                 .handle((lsn, why) -> why instanceof CompletionException wrapped ? wrapped.getCause() : why)
                 .join();
@@ -124,7 +124,7 @@ class StaleReadTest {
             cluster.intercept("n3", gate);
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
             LeaderEpoch.repeat(() -> write(cluster.leader(shard), "first"));
-            HostedShard old = cluster.shard("n1", shard);
+            ManagedShard old = cluster.shard("n1", shard);
             Lsn before = LeaderEpoch.repeatAndGet(() -> isolateTheLeader(cluster, shard, partition));
             Lsn newer = LeaderEpoch.repeatAndGet(() -> write(successor(cluster, shard), "new"));
             assertThat(old.status().leads()).as("the old leader does not know").isTrue();
@@ -165,7 +165,7 @@ class StaleReadTest {
             cluster.intercept("n2", gate);
             cluster.intercept("n3", gate);
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            HostedShard old = cluster.shard("n1", shard);
+            ManagedShard old = cluster.shard("n1", shard);
             LeaderEpoch.repeat(() -> {
                 partition.heal();
                 gate.set(ProbeGate.Mode.PASS, true);

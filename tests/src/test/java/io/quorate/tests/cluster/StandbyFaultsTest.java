@@ -4,7 +4,7 @@ import static io.quorate.tests.cluster.ShipWire.flipped;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -220,7 +220,7 @@ class StandbyFaultsTest extends StandbyPair {
                     .until(() ->
                             standby.status().applied().equals(primary.status().applied()));
             standby.shipping().promote(false, PATIENCE).join();
-            HostedShard former = primary;
+            ManagedShard former = primary;
             primary = standby;
             standby = former;
         }

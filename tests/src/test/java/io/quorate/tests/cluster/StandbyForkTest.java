@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
@@ -76,7 +76,7 @@ class StandbyForkTest extends StandbyPair {
         assertThat(checksumOfCopy(standby)).isEqualTo(checksum);
     }
 
-    private static int checksumOfCopy(HostedShard shard) {
+    private static int checksumOfCopy(ManagedShard shard) {
         List<ShippedState> parts = new ArrayList<>();
         shard.shipping().copyState(1, 1 << 20, parts::add);
         return parts.get(parts.size() - 1).copy().checksum();

@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -44,8 +44,8 @@ abstract class StandbyPair {
     final ShipWire wire = new ShipWire();
     InProcessCluster first;
     InProcessCluster second;
-    HostedShard primary;
-    HostedShard standby;
+    ManagedShard primary;
+    ManagedShard standby;
 
     @BeforeEach
     void start() {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.raft.HostConfig;
@@ -63,7 +63,7 @@ class StandbyTest {
     private static Committed commitOnce(
             InProcessCluster cluster,
             ShardDescriptor shard,
-            Function<HostedShard, CompletableFuture<AppendOutcome>> command) {
+            Function<ManagedShard, CompletableFuture<AppendOutcome>> command) {
         AtomicBoolean undecided = new AtomicBoolean();
         AppendOutcome outcome = cluster.onLeader(shard, leader -> command.apply(leader)
                 .whenComplete((attempt, failure) ->
@@ -98,7 +98,7 @@ class StandbyTest {
         assertThat(Replicas.problems(standby, copy)).isEmpty();
     }
 
-    private static AppendOutcome append(HostedShard shard, String text) {
+    private static AppendOutcome append(ManagedShard shard, String text) {
         return shard.append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text)), WriteConcern.MAJORITY, PATIENCE)
                 .join();
     }
@@ -196,7 +196,7 @@ class StandbyTest {
                 await("the standby has the state, and follows")
                         .atMost(PATIENCE)
                         .until(() -> second.leader(copy).status().applied().value() > 300);
-                HostedShard standby = second.leader(copy);
+                ManagedShard standby = second.leader(copy);
                 await("reads that may be a little old")
                         .atMost(PATIENCE)
                         .ignoreExceptions()
@@ -299,7 +299,7 @@ class StandbyTest {
             ShardDescriptor shard = primary.found(1, "s1", Ledger.NAME);
             ShardDescriptor copy = standby.foundStandby(1, "s1", Ledger.NAME);
             follow(primary, shard, standby, true);
-            HostedShard leader = primary.leader(shard);
+            ManagedShard leader = primary.leader(shard);
             AtomicInteger attempts = new AtomicInteger();
             for (WriteConcern concern : List.of(WriteConcern.ALL, WriteConcern.ONE)) {
                 AppendOutcome alone = await("a commit within its deadline")

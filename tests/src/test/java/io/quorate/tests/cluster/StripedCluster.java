@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.app.Application;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.stripe.ChunkHost;
 import io.quorate.statemachine.stripe.GrpcChunkNodes;
@@ -53,7 +53,7 @@ final class StripedCluster implements AutoCloseable {
     private final Map<NodeId, ChunkHost> hosts = new ConcurrentHashMap<>();
     private final GrpcChunkNodes chunks = new GrpcChunkNodes(this::cluster, () -> hosts, Optional.empty());
     private final ThreadOwner threads = new ThreadOwner();
-    private final Map<HostedShard, StripeKeeper> keepers = new IdentityHashMap<>();
+    private final Map<ManagedShard, StripeKeeper> keepers = new IdentityHashMap<>();
     private final Map<Operation, Consumer<ChunkRequest>> before = new ConcurrentHashMap<>();
     private final AtomicLong nanos = new AtomicLong();
 
@@ -91,16 +91,16 @@ final class StripedCluster implements AutoCloseable {
     }
 
     /** Asks whoever leads until it is in the log. */
-    void commit(Function<HostedShard, CompletableFuture<AppendOutcome>> change) {
+    void commit(Function<ManagedShard, CompletableFuture<AppendOutcome>> change) {
         patiently("a commit").until(() -> change.apply(leader()).join(), Committed.class::isInstance);
     }
 
-    HostedShard leader() {
+    ManagedShard leader() {
         return nodes.leader(shard);
     }
 
     /** Those that run. */
-    List<HostedShard> members() {
+    List<ManagedShard> members() {
         return nodes.runningNodes().stream()
                 .filter(node -> !HOLDERS.contains(node))
                 .map(node -> nodes.shard(node, shard))
@@ -140,7 +140,7 @@ final class StripedCluster implements AutoCloseable {
     /** Lets time pass, and then each keeper do what is due. */
     void lookAfter(int minutes) {
         pass(minutes);
-        for (HostedShard member : members()) {
+        for (ManagedShard member : members()) {
             StripeKeeper keeper = keepers.computeIfAbsent(
                     member,
                     own -> new StripeKeeper(

@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
@@ -41,7 +41,7 @@ class TailTest {
         return config.withRaft(SmallSegments.keeping(20, 1L << 30)).withCheckpoints(Duration.ofHours(1), 1 << 30);
     }
 
-    private static Lsn first(HostedShard replica) {
+    private static Lsn first(ManagedShard replica) {
         try {
             replica.tail(new Lsn(1), SliceLimits.DEFAULT, Duration.ZERO).join();
             return new Lsn(1);
@@ -54,7 +54,7 @@ class TailTest {
     }
 
     /** Reads to the end, and compares each entry with what the application kept at its LSN, and with what was acknowledged. */
-    private static long assertTailIsTheLog(HostedShard replica, Map<Lsn, String> acknowledged) {
+    private static long assertTailIsTheLog(ManagedShard replica, Map<Lsn, String> acknowledged) {
         Lsn last = replica.status().applied();
         Lsn first = first(replica);
         Lsn next = first;
@@ -87,7 +87,7 @@ class TailTest {
                     Load load = Load.start(client.shard(shard.shard()), 8, 2000)) {
                 load.awaitMore(300);
                 String follower = cluster.follower(shard);
-                HostedShard replica = cluster.shard(follower, shard);
+                ManagedShard replica = cluster.shard(follower, shard);
                 assertThat(first(replica)).isEqualTo(new Lsn(1));
                 replica.checkpoint(PATIENCE).join();
                 load.awaitMore(600);
@@ -107,7 +107,7 @@ class TailTest {
                 cluster.stop(follower);
                 cluster.start(follower);
                 Replicas.assertEqualState(cluster, shard);
-                HostedShard reopened = cluster.shard(follower, shard);
+                ManagedShard reopened = cluster.shard(follower, shard);
                 assertThat(first(reopened))
                         .as("behind the checkpoint that it opened")
                         .isEqualTo(durable.next());
@@ -120,7 +120,7 @@ class TailTest {
     void aTailReadsOnThreadsThatNothingElseWaitsFor() {
         try (InProcessCluster cluster = new InProcessCluster(directory, List.of(Ledger::new), TailTest::forgetful)) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            HostedShard replica = cluster.leader(shard);
+            ManagedShard replica = cluster.leader(shard);
             CompletableFuture<String> reader = replica.tail(
                             replica.status().applied().next(), SliceLimits.DEFAULT, PATIENCE)
                     .thenApply(slice -> Thread.currentThread().getName());

@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
@@ -95,7 +95,7 @@ class TransferTest {
             try (QuorateClient client = cluster.client(UnaryOperator.identity());
                     Load load = Load.paced(client.shard(shard.shard()), 8, 0)) {
                 load.awaitMore(20);
-                HostedShard leader = cluster.leader(shard);
+                ManagedShard leader = cluster.leader(shard);
                 Peer heir = cluster.peer(cluster.follower(shard));
                 partition.isolate(heir.id().toString());
                 assertThat(leader.membership().transferLeadership(heir.id(), PATIENCE))
@@ -126,7 +126,7 @@ class TransferTest {
             Awaitility.await("another term, in which appends are taken")
                     .atMost(PATIENCE)
                     .until(() -> {
-                        HostedShard leader = cluster.leader(shard);
+                        ManagedShard leader = cluster.leader(shard);
                         AppendOutcome outcome = leader.append(record, WriteConcern.MAJORITY, Duration.ofSeconds(5))
                                 .join();
                         return outcome instanceof Committed && leader.status().epoch() > before.epoch();

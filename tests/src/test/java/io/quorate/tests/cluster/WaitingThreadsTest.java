@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -48,7 +48,7 @@ class WaitingThreadsTest {
     void whoAppliesAndWhoSendsWaitForASignal() throws IOException {
         try (InProcessCluster cluster = new InProcessCluster(directory, List.of(Ledger::new), config -> config)) {
             ShardDescriptor shard = cluster.found(REPLICAS, "s1", Ledger.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
             assertThat(leader.append(record, WriteConcern.ALL, PATIENCE).join()).isInstanceOf(Committed.class);
             assertThat(threads("LogAppenderDaemon")).hasSize(REPLICAS - 1).allMatch(thread -> thread.getThreadName()

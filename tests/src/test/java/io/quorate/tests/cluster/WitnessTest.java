@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
@@ -91,7 +91,7 @@ class WitnessTest {
         return cluster.leader(shard).membership();
     }
 
-    private HostedShard replica(String node) {
+    private ManagedShard replica(String node) {
         return cluster.shard(node, shard);
     }
 
@@ -187,7 +187,7 @@ class WitnessTest {
     }
 
     private void assertRefusals() {
-        HostedShard own = replica(WITNESS);
+        ManagedShard own = replica(WITNESS);
         Peer second = cluster.define("w2").withRole(Role.WITNESS);
         assertThatThrownBy(own.query(Ledger.key(new Lsn(1)), ReadConsistency.EVENTUAL, PATIENCE)::join)
                 .hasMessageContaining("holds no data");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.tests.cluster.InProcessCluster;
 import io.quorate.tests.deploys.Shop.Build;
 import io.quorate.topology.ShardDescriptor;
@@ -38,7 +38,7 @@ class OldLevelTest {
                 node -> List.of(() -> new Shop(() -> builds.getOrDefault(node, Build.STRICT))),
                 UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(3, "s", Shop.NAME);
-            HostedShard leader = cluster.leader(shard);
+            ManagedShard leader = cluster.leader(shard);
             String leading = leader.status().self().node().value();
             builds.put(leading, Build.FIRST);
             assertThat(leader.status().versions().featureLevel()).isLessThan(VersionSupport.OUTCOMES);

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeBuilder;
@@ -75,11 +75,11 @@ class CheckpointTransferTest {
         admin.typed().checkpoint(SHARD);
     }
 
-    private static HostedShard replica(QuorateNode node) {
-        return node.host().orElseThrow().find(SHARD).orElseThrow();
+    private static ManagedShard replica(QuorateNode node) {
+        return node.host().orElseThrow().shards().find(SHARD).orElseThrow();
     }
 
-    private static Path checkpointFile(Path data, HostedShard shard) throws IOException {
+    private static Path checkpointFile(Path data, ManagedShard shard) throws IOException {
         Path checkpoints = Replicas.checkpoints(data, shard.descriptor());
         try (Stream<Path> files = Files.walk(checkpoints)) {
             return files.filter(file -> file.toString().endsWith(".sst"))

@@ -67,7 +67,8 @@ class ClusterFoundingTest {
     }
 
     private void assertFoundedNothing(String node) {
-        assertThat(nodes.node(node).host().flatMap(host -> host.find(META))).isEmpty();
+        assertThat(nodes.node(node).host().flatMap(host -> host.shards().find(META)))
+                .isEmpty();
     }
 
     private void assertOneMetadataShard() {

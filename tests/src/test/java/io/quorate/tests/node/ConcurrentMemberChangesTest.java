@@ -152,7 +152,7 @@ class ConcurrentMemberChangesTest {
             assertChanged(() -> removing.removePeer(shard, N2));
         }
 
-        assertThat(nodes.host("n2").find(shard)).isPresent();
+        assertThat(nodes.host("n2").shards().find(shard)).isPresent();
     }
 
     @Test

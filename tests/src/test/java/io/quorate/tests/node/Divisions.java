@@ -1,6 +1,6 @@
 package io.quorate.tests.node;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.PeerId;
 import java.io.IOException;
 import org.apache.ratis.client.RaftClient;
@@ -16,7 +16,7 @@ final class Divisions {
     private Divisions() {}
 
     /** Closes a shard's Raft group under its replica, which stays listed. */
-    static void close(HostedShard replica, String address) throws IOException {
+    static void close(ManagedShard replica, String address) throws IOException {
         PeerId self = replica.status().self();
         RaftPeer peer =
                 RaftPeer.newBuilder().setId(self.toString()).setAddress(address).build();

@@ -12,7 +12,7 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.Upgrade;
 import io.quorate.statemachine.cluster.protocol.VersionNeed;
 import io.quorate.statemachine.cluster.protocol.VersionNeed.Holder;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ShardRestore;
@@ -99,14 +99,14 @@ class DroppedVersionTest {
         return admin.typed().upgradeShard(SHARD, OptionalInt.of(2), false);
     }
 
-    private HostedShard replica(String node, ShardId shard) {
+    private ManagedShard replica(String node, ShardId shard) {
         return nodes.shard(node, shard);
     }
 
     private void awaitMarks(ShardId shard, String names, String marks) {
         for (String node : names.split(" ")) {
             await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().untilAsserted(() -> {
-                HostedShard replica = replica(node, shard);
+                ManagedShard replica = replica(node, shard);
                 assertThat(replica.status().health()).as(node).isEmpty();
                 assertThat(replica.query(Bytes.EMPTY, ReadConsistency.EVENTUAL, LocalCluster.TIMEOUT)
                                 .join()

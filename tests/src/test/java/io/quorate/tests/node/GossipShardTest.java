@@ -9,7 +9,7 @@ import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.AdminPause;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -82,7 +82,7 @@ class GossipShardTest {
         nodes.close();
     }
 
-    private HostedShard replica(String name) {
+    private ManagedShard replica(String name) {
         return nodes.shard(name, CARTS);
     }
 
@@ -180,7 +180,7 @@ class GossipShardTest {
     void replicasAreRemovedWipedAndAddedWithoutLosingAWrite() throws IOException {
         write(ALL, 100, WriteConcern.ONE);
         admin.removePeer(CARTS, new NodeId("n3"));
-        assertThat(nodes.host("n3").find(CARTS)).isEmpty();
+        assertThat(nodes.host("n3").shards().find(CARTS)).isEmpty();
         write(List.of("n1", "n2"), 50, WriteConcern.ALL);
         admin.addPeer(CARTS, nodes.address("n3"), true);
         write(ALL, 100, WriteConcern.ALL);
@@ -192,7 +192,7 @@ class GossipShardTest {
         DurableFiles.deleteTree(directory.resolve("n2"));
         admin.removePeer(CARTS, new NodeId("n2"));
         admin.addPeer(CARTS, nodes.start("n2").address(), true);
-        assertThat(nodes.host("n2").find(CARTS)).isPresent();
+        assertThat(nodes.host("n2").shards().find(CARTS)).isPresent();
         assertThat(directory.resolve("n2").resolve("checkpoints"))
                 .as("the logs were collected, so it got a checkpoint")
                 .isNotEmptyDirectory();
@@ -282,8 +282,9 @@ class GossipShardTest {
         admin.removePeer(CARTS, new NodeId("n3"));
 
         String address = nodes.start("n3").address();
-        Supplier<Optional<HostedShard>> served = () -> nodes.host("n3").find(CARTS);
-        Optional<HostedShard> removed = served.get();
+        Supplier<Optional<ManagedShard>> served =
+                () -> nodes.host("n3").shards().find(CARTS);
+        Optional<ManagedShard> removed = served.get();
         AdminPause.beforeChange(admin, step, () -> await().atMost(TIMEOUT)
                 .until(() -> removed.isEmpty() || !served.get().equals(removed)));
 
@@ -293,7 +294,7 @@ class GossipShardTest {
         removed.ifPresent(this::assertAnAdditionThatMeetsItMayBeRepeated);
     }
 
-    private void assertAnAdditionThatMeetsItMayBeRepeated(HostedShard closed) {
+    private void assertAnAdditionThatMeetsItMayBeRepeated(ManagedShard closed) {
         ReplicaRoster roster =
                 ((MultiMasterReplica) replica("n3")).group().roster().orElseThrow();
         assertThatThrownBy(((MultiMasterReplica) closed).group().configure(roster)::join)

@@ -15,7 +15,7 @@ import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -190,11 +190,11 @@ class JobsAndTimersTest {
         return heard;
     }
 
-    private static HostedShard replica(LocalCluster nodes, ShardId shard) {
+    private static ManagedShard replica(LocalCluster nodes, ShardId shard) {
         return nodes.shard("n1", shard);
     }
 
-    private static Object pending(HostedShard replica) {
+    private static Object pending(ManagedShard replica) {
         return replica.metrics()
                 .getGauges((name, metric) -> name.contains("timers"))
                 .values()

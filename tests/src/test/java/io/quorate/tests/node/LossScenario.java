@@ -74,7 +74,7 @@ final class LossScenario implements AutoCloseable {
     }
 
     LogStatus status(String node, ShardId shard) {
-        return host(node).find(shard).orElseThrow().status();
+        return host(node).shards().find(shard).orElseThrow().status();
     }
 
     /** Values are large enough to be coded, and for a few to fill a page of a log. */

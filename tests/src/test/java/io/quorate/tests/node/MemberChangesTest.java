@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
@@ -58,7 +58,7 @@ class MemberChangesTest {
         nodes.close();
     }
 
-    private HostedShard replica(String node) {
+    private ManagedShard replica(String node) {
         return nodes.shard(node, shard);
     }
 
@@ -66,7 +66,7 @@ class MemberChangesTest {
     @RaftOnly("closes the group through a Ratis client")
     void aVoterWithAProblemIsNoneOfTheMajorityThatMustRemain() throws IOException {
         admin.typed().transferLeadership(shard, new NodeId("n1"));
-        HostedShard sick = replica("n3");
+        ManagedShard sick = replica("n3");
         Divisions.close(sick, nodes.address("n3"));
         Awaitility.await("n3 says what is wrong")
                 .atMost(LocalCluster.TIMEOUT)
@@ -86,7 +86,7 @@ class MemberChangesTest {
     @Test
     void whoVotesAlreadyIsPromotedWithoutAnyEffect() {
         admin.typed().transferLeadership(shard, new NodeId("n2"));
-        HostedShard leader = replica("n2");
+        ManagedShard leader = replica("n2");
         long epoch = leader.status().epoch();
 
         admin.promotePeer(shard, new NodeId("n2"));
@@ -128,7 +128,7 @@ class MemberChangesTest {
             assertThatThrownBy(() -> hurried.promotePeer(lone, gone)).hasMessageContaining("n5 does not answer");
         }
 
-        HostedShard voter = nodes.shard("n1", lone);
+        ManagedShard voter = nodes.shard("n1", lone);
         assertThat(voter.status().peers())
                 .filteredOn(peer -> peer.role() == Role.VOTER)
                 .hasSize(1);

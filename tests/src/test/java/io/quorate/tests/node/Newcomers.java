@@ -1,7 +1,7 @@
 package io.quorate.tests.node;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.SuiteEngine;
@@ -17,19 +17,19 @@ import java.util.List;
 final class Newcomers {
     private Newcomers() {}
 
-    static HostedShard letIn(LocalCluster nodes, ClusterAdmin admin, ShardId shard, String name) throws IOException {
+    static ManagedShard letIn(LocalCluster nodes, ClusterAdmin admin, ShardId shard, String name) throws IOException {
         return letIn(nodes, admin, shard, name, Role.VOTER);
     }
 
     /** Starts the node, and returns its replica. */
-    static HostedShard letIn(LocalCluster nodes, ClusterAdmin admin, ShardId shard, String name, Role role)
+    static ManagedShard letIn(LocalCluster nodes, ClusterAdmin admin, ShardId shard, String name, Role role)
             throws IOException {
         String address = nodes.start(name).address();
         ShardId other = new ShardId("other");
         admin.typed().createShard(other, KvApplication.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
         admin.addPeer(other, address, true); // This makes it part of the cluster.
         PeerId leader = admin.typed().leader(shard).self();
-        HostedShard leading = nodes.shard(leader.node().value(), shard);
+        ManagedShard leading = nodes.shard(leader.node().value(), shard);
         nodes.host(name).join(leading.descriptor());
         Peer peer = new Peer(nodes.node(name).identity().peer(), address, role);
         leading.membership().put(peer, LocalCluster.TIMEOUT).join();

@@ -3,7 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.Partition;
@@ -96,7 +96,7 @@ class PeerProgressTest {
                     ClusterAdmin hasty = new ClusterAdmin(nodes.addresses(), Optional.empty(), BRIEF, line -> {})) {
                 admin.init(1);
                 admin.typed().createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1, Partition.engine());
-                HostedShard leader = nodes.shard("n1", SHARD);
+                ManagedShard leader = nodes.shard("n1", SHARD);
                 for (int i = 0; i < ENTRIES; i++) {
                     leader.append(
                                     LogRecord.sessionless(EntryKind.USER, Bytes.utf8("e")),

@@ -110,7 +110,7 @@ class PeerReplacementTest {
             ShardMembers after = admin.replacePeer(shard, N3, nodes.address("n4"));
 
             assertVoters(shard, N4);
-            assertThat(nodes.host("n3").find(shard)).isEmpty();
+            assertThat(nodes.host("n3").shards().find(shard)).isEmpty();
             assertThat(admin.replacePeer(before, N3, nodes.address("n4")))
                     .isEqualTo(after)
                     .isEqualTo(admin.members(shard));

@@ -6,7 +6,7 @@ import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.ReplicaResult;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.SuiteEngine;
@@ -61,7 +61,7 @@ abstract class PoisonedShard {
         nodes.close();
     }
 
-    HostedShard replica(String node) {
+    ManagedShard replica(String node) {
         return nodes.shard(node, SHARD);
     }
 

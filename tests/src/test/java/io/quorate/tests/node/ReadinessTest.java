@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.command.Main;
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.Partition;
@@ -121,7 +121,7 @@ class ReadinessTest {
     }
 
     private void append(int entries) {
-        HostedShard leader = nodes.shard(leader(), SHARD);
+        ManagedShard leader = nodes.shard(leader(), SHARD);
         for (int i = 0; i < entries; i++) {
             LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("e" + i));
             assertThat(leader.append(record, WriteConcern.MAJORITY, LocalCluster.TIMEOUT)
@@ -201,7 +201,7 @@ class ReadinessTest {
     @Test
     void aReplicaWhoseLogIsFarBehindIsNotReadyAndTheClusterIsDegraded() throws IOException {
         String behind = follower();
-        HostedShard replica = nodes.shard(behind, SHARD);
+        ManagedShard replica = nodes.shard(behind, SHARD);
         try (Partition partition = new Partition()) {
             partition.withholdBehind(
                     replica.status().self().toString(), replica.status().appliedIndex());

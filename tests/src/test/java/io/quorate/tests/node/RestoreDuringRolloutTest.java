@@ -8,7 +8,7 @@ import io.quorate.failover.backup.Backups;
 import io.quorate.failover.backup.RestoreOptions;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ShardRestore;
 import io.quorate.statemachine.ship.ArchiveRestore;
@@ -104,7 +104,7 @@ class RestoreDuringRolloutTest {
     private void awaitMarks(ShardId shard, String marks) {
         for (String node : List.of("n1", "n2")) {
             await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().untilAsserted(() -> {
-                HostedShard replica = nodes.shard(node, shard);
+                ManagedShard replica = nodes.shard(node, shard);
                 assertThat(replica.status().health()).as(node).isEmpty();
                 assertThat(replica.query(Bytes.EMPTY, ReadConsistency.EVENTUAL, LocalCluster.TIMEOUT)
                                 .join()

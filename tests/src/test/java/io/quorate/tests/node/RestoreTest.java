@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ShardRestore;
 import io.quorate.statemachine.node.ShardRestore.Restored;
@@ -77,7 +77,7 @@ class RestoreTest {
                 ShardRestore first = restore(admin, archive, 55);
                 ShardRecord reserved = first.reserve(SHARD, List.of(), 3, SuiteEngine.consensus());
                 assertThatThrownBy(() -> first.load(reserved)).hasMessageContaining("out of order");
-                assertThat(nodes.host("n1").find(SHARD)).isEmpty();
+                assertThat(nodes.host("n1").shards().find(SHARD)).isEmpty();
 
                 broken.set(false);
                 nodes.stop("n3");
@@ -113,10 +113,10 @@ class RestoreTest {
             for (String node : MEMBERS) {
                 Awaitility.await().atMost(LocalCluster.TIMEOUT).until(() -> nodes.node(node)
                         .host()
-                        .flatMap(host -> host.find(SHARD))
+                        .flatMap(host -> host.shards().find(SHARD))
                         .filter(shard -> shard.status().applied().compareTo(own.lsn()) >= 0)
                         .isPresent());
-                HostedShard replica = nodes.shard(node, SHARD);
+                ManagedShard replica = nodes.shard(node, SHARD);
                 Map<Lsn, String> expected = MadeUpLog.upTo(75);
                 expected.put(own.lsn(), "own");
                 Replicas.assertExactlyOnce(replica, expected);

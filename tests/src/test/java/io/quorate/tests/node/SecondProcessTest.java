@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
@@ -67,7 +67,7 @@ class SecondProcessTest {
         }
     }
 
-    private HostedShard shard(String node) {
+    private ManagedShard shard(String node) {
         return nodes.shard(node, SHARD);
     }
 
@@ -134,7 +134,7 @@ class SecondProcessTest {
         DiskImage.copy(directory.resolve("n3"), directory.resolve("copy"));
         QuorateNode copy = nodes.startCopy("copy", "n3").node();
         RatisShardHost host = nodes.host("copy");
-        HostedShard replica = shard("copy");
+        ManagedShard replica = shard("copy");
 
         nodes.start("n3");
         nodes.start("n1");

@@ -121,7 +121,7 @@ class ShardEnginesTest {
     @Test
     void aPeerThatTheEngineRefusesGetsNoReplica() {
         assertRefused("REFUSED", () -> admin.addPeer(ALONE, nodes.address("n2"), true), "node n2 cannot run", "'solo'");
-        assertThat(nodes.host("n2").find(ALONE)).isEmpty();
+        assertThat(nodes.host("n2").shards().find(ALONE)).isEmpty();
     }
 
     @Test

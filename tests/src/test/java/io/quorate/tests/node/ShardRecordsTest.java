@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
@@ -80,7 +80,7 @@ class ShardRecordsTest {
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
                 createWhileOneIsDown(nodes, admin);
-                HostedShard third = joinsWhenItIsBack(nodes, admin);
+                ManagedShard third = joinsWhenItIsBack(nodes, admin);
                 Path group = Replicas.directory(directory.resolve("n3"), third.descriptor());
                 assertThat(group).exists();
                 removeWhileOneIsDown(nodes, admin);
@@ -151,7 +151,7 @@ class ShardRecordsTest {
         assertThat(done(admin)).as("asked again, it is the same shard").containsExactly("n1", "n2");
     }
 
-    private static HostedShard joinsWhenItIsBack(LocalCluster nodes, ClusterAdmin admin) throws IOException {
+    private static ManagedShard joinsWhenItIsBack(LocalCluster nodes, ClusterAdmin admin) throws IOException {
         changeMetadataLeader(admin, metadataLeader(admin).equals("n1") ? "n2" : "n1");
         String beganIt = metadataLeader(admin).equals("n1") ? "n2" : "n1";
         nodes.start("n3");
@@ -162,7 +162,7 @@ class ShardRecordsTest {
         nodes.stop(beganIt);
         append(nodes, "with n3");
         nodes.start(beganIt);
-        HostedShard third = nodes.shard("n3", SHARD);
+        ManagedShard third = nodes.shard("n3", SHARD);
         Awaitility.await("n3 has it all")
                 .atMost(LocalCluster.TIMEOUT)
                 .until(() -> third.status().applied().value() >= 2);
@@ -196,7 +196,7 @@ class ShardRecordsTest {
                 .atMost(LocalCluster.TIMEOUT)
                 .until(() -> record(admin).isEmpty());
         assertThat(group).doesNotExist();
-        assertThat(nodes.host("n3").find(SHARD)).isEmpty();
+        assertThat(nodes.host("n3").shards().find(SHARD)).isEmpty();
         admin.typed().createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
         assertThat(admin.typed().leader(SHARD).generation().value())
                 .as("another life")

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.EndingCopies;
 import io.quorate.statemachine.node.NodeModules;
@@ -42,13 +42,13 @@ class ShardRemovalTest {
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
                 admin.typed().createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
-                HostedShard fourth = Newcomers.letIn(nodes, admin, SHARD, "n4");
+                ManagedShard fourth = Newcomers.letIn(nodes, admin, SHARD, "n4");
                 Path group = Replicas.directory(directory.resolve("n4"), fourth.descriptor());
                 assertThat(group).exists();
 
                 admin.typed().removeShard(SHARD);
 
-                assertThat(nodes.host("n4").find(SHARD)).isEmpty();
+                assertThat(nodes.host("n4").shards().find(SHARD)).isEmpty();
                 assertThat(group).doesNotExist();
                 admin.typed().createShard(SHARD, Ledger.NAME, List.of(), 4, SuiteEngine.consensus());
                 assertThat(admin.typed().leader(SHARD).generation().value()).isEqualTo(2);
@@ -76,7 +76,7 @@ class ShardRemovalTest {
                         .changeSlot(
                                 SHARD,
                                 new SlotCommand(SlotCommand.Operation.CREATE, slot, Lsn.ZERO, 0, target, false)));
-        HostedShard survivor = nodes.host("n3").find(SHARD).orElseThrow();
+        ManagedShard survivor = nodes.host("n3").shards().find(SHARD).orElseThrow();
         await().atMost(LocalCluster.TIMEOUT).until(() -> survivor.slots().size() == 3);
         nodes.stop("n4");
         await().atMost(LocalCluster.TIMEOUT).until(() -> !survivor.status().leads());
@@ -87,7 +87,7 @@ class ShardRemovalTest {
                     .hasMessageContainingAll(
                             "is not removed", "slot 'billing'", "standby 'spare'", "striped files", "the archive at");
         }
-        assertThat(nodes.host("n3").find(SHARD)).isPresent();
+        assertThat(nodes.host("n3").shards().find(SHARD)).isPresent();
 
         nodes.stop("n3");
         assertThat(new EndingCopies(NodeModules.calls(admin), SHARD).previewRemoval())

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
@@ -51,7 +51,7 @@ class SilentPrimaryTest {
     @TempDir
     Path directory;
 
-    private static HostedShard shard(LocalCluster nodes, ShardId shard) {
+    private static ManagedShard shard(LocalCluster nodes, ShardId shard) {
         return nodes.shard("n1", shard);
     }
 
@@ -61,7 +61,7 @@ class SilentPrimaryTest {
         primary.typed().changeSlot(shard, new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, address, true));
     }
 
-    private static CompletableFuture<AppendOutcome> put(HostedShard shard, int key, Duration timeout) {
+    private static CompletableFuture<AppendOutcome> put(ManagedShard shard, int key, Duration timeout) {
         Bytes text = Bytes.utf8("k" + key);
         return shard.append(
                 LogRecord.sessionless(EntryKind.USER, KvCommand.put(text, text).encode()),
@@ -73,14 +73,14 @@ class SilentPrimaryTest {
         return outcome instanceof Committed committed && committed.missing().isEmpty();
     }
 
-    private static boolean has(HostedShard shard, int key) {
+    private static boolean has(ManagedShard shard, int key) {
         Bytes answer = shard.query(KvQuery.get(Bytes.utf8("k" + key)).encode(), ReadConsistency.LINEARIZABLE, PATIENCE)
                 .join()
                 .value();
         return ((KvResult.Found) KvResult.decode(answer)).entry().isPresent();
     }
 
-    private static void awaitPromotion(HostedShard standby) {
+    private static void awaitPromotion(ManagedShard standby) {
         await("it takes the place of its primary")
                 .atMost(PATIENCE)
                 .until(() -> !standby.shipping().standing().standby());
@@ -100,7 +100,7 @@ class SilentPrimaryTest {
                 standby.init(1);
                 follow(primary, standby, there, DETACHED);
                 follow(primary, standby, there, AWAITED);
-                HostedShard detached = shard(second, DETACHED);
+                ManagedShard detached = shard(second, DETACHED);
                 await("it hears of its primary")
                         .atMost(PATIENCE)
                         .until(() -> detached.shipping().silence().isPresent());
@@ -116,7 +116,7 @@ class SilentPrimaryTest {
             puts.get(300).join();
             first.stop("n1"); // in the middle
 
-            HostedShard promoted = shard(second, AWAITED);
+            ManagedShard promoted = shard(second, AWAITED);
             awaitPromotion(promoted);
             List<Integer> acknowledged = new ArrayList<>();
             for (int key = 0; key < puts.size(); key++) {

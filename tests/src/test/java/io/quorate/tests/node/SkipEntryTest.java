@@ -12,7 +12,7 @@ import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.node.TypedAdmin;
@@ -172,7 +172,7 @@ class SkipEntryTest extends PoisonedShard {
                 awaitParkedAt(node, poison);
             }
             admin.typed().skipEntry(SHARD, poison);
-            HostedShard fourth = Newcomers.letIn(nodes, admin, SHARD, "n4");
+            ManagedShard fourth = Newcomers.letIn(nodes, admin, SHARD, "n4");
             UUID group = fourth.descriptor().groupId();
             assertThat(skipsKnownTo(nodes.node("n4"), group)).isEmpty();
             JsonNode leader = AdminJson.asReceived(admin.typed().leader(SHARD));

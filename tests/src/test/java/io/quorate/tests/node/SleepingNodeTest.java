@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -97,10 +97,10 @@ class SleepingNodeTest {
 
         all.forEach(shard -> put("n2", shard, "new"));
         assertThat(all).as("writes through the old seed").allMatch(shard -> has(shard, "new"));
-        await(() -> cluster.host("n2").all().size() == 2
+        await(() -> cluster.host("n2").shards().all().size() == 2
                 && cluster.host("n2").shards().authority().problems().size() == 2);
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.EMPTY);
-        for (HostedShard rival : cluster.host("n2").all()) {
+        for (ManagedShard rival : cluster.host("n2").shards().all()) {
             assertThat(rival.append(record, WriteConcern.ONE, LocalCluster.TIMEOUT)
                             .join())
                     .as("a write to a rival")

@@ -7,7 +7,7 @@ import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
@@ -115,7 +115,7 @@ class SleepingShardsTest {
     private void assertHasAll(LocalCluster nodes, String node) {
         int withoutDatabase = 0;
         for (ShardId shard : SHARDS) {
-            HostedShard replica = nodes.host(node).find(shard).orElseThrow();
+            ManagedShard replica = nodes.host(node).shards().find(shard).orElseThrow();
             Bytes answer = replica.query(
                             KvQuery.prefix(Bytes.EMPTY).encode(), ReadConsistency.EVENTUAL, LocalCluster.TIMEOUT)
                     .join()

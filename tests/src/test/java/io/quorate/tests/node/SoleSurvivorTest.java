@@ -76,8 +76,8 @@ class SoleSurvivorTest {
             }
             cluster.assertHas(late, 1);
             assertThat(cluster.members(gossip)).isEqualTo("{n1=VOTER}");
-            MultiMasterReplica survivor =
-                    (MultiMasterReplica) cluster.host("n1").find(gossip).orElseThrow();
+            MultiMasterReplica survivor = (MultiMasterReplica)
+                    cluster.host("n1").shards().find(gossip).orElseThrow();
             assertThat(survivor.group().roster().orElseThrow().version())
                     .as("above all rosters of the lost metadata")
                     .isGreaterThan(1_000_000);
@@ -188,7 +188,7 @@ class SoleSurvivorTest {
                 if (step.startsWith("recording")) {
                     cluster.admin.typed().leader(ShardId.METADATA);
                     MetadataShard metadata = new MetadataShard(
-                            cluster.host("n1").find(ShardId.METADATA).orElseThrow());
+                            cluster.host("n1").shards().find(ShardId.METADATA).orElseThrow());
                     Awaitility.await()
                             .atMost(LocalCluster.TIMEOUT)
                             .until(() -> catchThrowable(metadata::groups), failure -> !String.valueOf(failure)
@@ -217,7 +217,7 @@ class SoleSurvivorTest {
         for (String lost : List.of("n2", "n3")) {
             Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> {
                 assertThat(cluster.nodes.node(lost).problem().orElse("")).contains("declared lost");
-                assertThat(cluster.nodes.host(lost).find(shard)).isEmpty();
+                assertThat(cluster.nodes.host(lost).shards().find(shard)).isEmpty();
             });
         }
         cluster.assertHas(shard, 6);

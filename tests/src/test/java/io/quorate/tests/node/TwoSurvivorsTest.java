@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.recovery.RecoveryResult;
 import io.quorate.failover.recovery.plan.ShardRecovery;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
@@ -125,7 +125,7 @@ class TwoSurvivorsTest {
     @Test
     void aRemovedMemberDoesNotReturn() {
         assertServes("left", "{n2=VOTER}");
-        assertThat(cluster.host("n1").find(new ShardId("left"))).isEmpty();
+        assertThat(cluster.host("n1").shards().find(new ShardId("left"))).isEmpty();
     }
 
     @Test
@@ -144,7 +144,8 @@ class TwoSurvivorsTest {
 
     @Test
     void aStandbyStaysAStandby() {
-        HostedShard standby = cluster.host("n1").find(new ShardId("standby")).orElseThrow();
+        ManagedShard standby =
+                cluster.host("n1").shards().find(new ShardId("standby")).orElseThrow();
         assertThat(standby.descriptor().generation()).isEqualTo(Generation.FIRST.recovered());
         assertThat(standby.shipping().standing().standby()).isTrue();
     }

@@ -158,7 +158,7 @@ class UnlistedSurvivorTest {
         call("n1", RecoveryProtocol.FINISH, run);
 
         assertThat(setAsideOn("n1")).containsExactlyInAnyOrder("grown", "unread");
-        assertThat(cluster.host("n1").find(merged)).isEmpty();
+        assertThat(cluster.host("n1").shards().find(merged)).isEmpty();
     }
 
     private JsonNode call(String node, AdminOperation<?, ?> operation, ObjectNode arguments) {
@@ -235,7 +235,7 @@ class UnlistedSurvivorTest {
         });
         assertThatThrownBy(() -> interrupted.restore(cluster.admin, Optional.empty(), options))
                 .isInstanceOf(CancellationException.class);
-        await(() -> cluster.host("n2").find(copy).isPresent());
+        await(() -> cluster.host("n2").shards().find(copy).isPresent());
         RestoreProgress.note(
                 cluster.admin,
                 new BackupOps.Omissions(
@@ -281,7 +281,7 @@ class UnlistedSurvivorTest {
 
     private void letTheLostMetadataRemove(ShardId shard) throws IOException {
         ObjectNode descriptor = DescriptorJson.write(
-                cluster.host("n2").find(shard).orElseThrow().descriptor());
+                cluster.host("n2").shards().find(shard).orElseThrow().descriptor());
         cluster.stop("n2 n3");
         cluster.start("n1");
         try (ClusterAdmin admin = cluster.nodes.admin()) {

@@ -3,7 +3,7 @@ package io.quorate.tests.solo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.tests.cluster.InProcessCluster;
@@ -106,7 +106,7 @@ class SoloEngineTest extends ReplicatedLogContract {
     }
 
     @Override
-    protected HostedShard closeable() {
+    protected ManagedShard closeable() {
         try {
             return cluster.leader(bootstrap());
         } catch (IOException e) {
@@ -115,7 +115,7 @@ class SoloEngineTest extends ReplicatedLogContract {
     }
 
     @Override
-    protected HostedShard reopened(ReplicatedLog log) {
+    protected ManagedShard reopened(ReplicatedLog log) {
         cluster.stop("n1");
         cluster.start("n1");
         return cluster.leader(log.descriptor());
@@ -136,7 +136,7 @@ class SoloEngineTest extends ReplicatedLogContract {
         return 4 << 20;
     }
 
-    private static Map<Lsn, String> append(HostedShard shard, int entries) {
+    private static Map<Lsn, String> append(ManagedShard shard, int entries) {
         Map<Lsn, String> acknowledged = new TreeMap<>();
         for (int i = 0; i < entries; i++) {
             String text = "entry " + UUID.randomUUID();
@@ -152,13 +152,13 @@ class SoloEngineTest extends ReplicatedLogContract {
 
     @Test
     void aRestartBeginsAtTheCheckpointAfterTheLogWasCompacted() {
-        HostedShard shard = closeable();
+        ManagedShard shard = closeable();
         Map<Lsn, String> acknowledged = append(shard, 10);
         assertThat(shard.checkpoint(TIMEOUT).join()).isEqualTo(new Lsn(10));
         acknowledged.putAll(append(shard, 3));
         assertThat(directory(shard.descriptor(), "engines/solo").resolve("1")).doesNotExist();
 
-        HostedShard again = reopened(shard);
+        ManagedShard again = reopened(shard);
 
         Replicas.assertExactlyOnce(again, acknowledged);
         assertThatThrownBy(() ->
@@ -168,7 +168,7 @@ class SoloEngineTest extends ReplicatedLogContract {
 
     @Test
     void aSlotKeepsWhatTheEngineHasCompacted() {
-        HostedShard shard = closeable();
+        ManagedShard shard = closeable();
         assertThat(shard.raiseVersions(shard.surveyVersions().join().newest(), TIMEOUT)
                         .join())
                 .isInstanceOf(Committed.class);
@@ -179,7 +179,7 @@ class SoloEngineTest extends ReplicatedLogContract {
         shard.checkpoint(TIMEOUT).join();
         assertThat(directory(shard.descriptor(), "engines/solo").resolve("5")).doesNotExist();
 
-        HostedShard again = reopened(shard);
+        ManagedShard again = reopened(shard);
 
         Lsn first = acknowledged.keySet().iterator().next();
         assertThat(again.slots()).hasSize(1);
@@ -190,7 +190,7 @@ class SoloEngineTest extends ReplicatedLogContract {
 
     @Test
     void removalDeletesTheLogAndTheCheckpoints() throws IOException {
-        HostedShard shard = closeable();
+        ManagedShard shard = closeable();
         append(shard, 1);
         shard.checkpoint(TIMEOUT).join();
         List<Path> files =

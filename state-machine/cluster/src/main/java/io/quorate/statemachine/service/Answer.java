@@ -1,6 +1,6 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.wire.ServerResponse;
 import io.quorate.topology.ShardId;
@@ -22,7 +22,7 @@ sealed interface Answer {
     }
 
     /** How an append ended. */
-    record Appended(long id, int credit, HostedShard shard, AppendOutcome outcome) implements Answer {
+    record Appended(long id, int credit, ManagedShard shard, AppendOutcome outcome) implements Answer {
         @Override
         public int bytes() {
             return outcome instanceof AppendOutcome.Committed committed
@@ -43,12 +43,12 @@ sealed interface Answer {
     record Refused(
             long id,
             int credit,
-            Optional<HostedShard> shard,
+            Optional<ManagedShard> shard,
             RejectReason reason,
             String message,
             Optional<ShardId> owner)
             implements Answer {
-        Refused(long id, int credit, Optional<HostedShard> shard, RejectReason reason, String message) {
+        Refused(long id, int credit, Optional<ManagedShard> shard, RejectReason reason, String message) {
             this(id, credit, shard, reason, message, Optional.empty());
         }
     }

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.wire.LeaderHint;
 import io.quorate.statemachine.wire.ServerResponse;
 import io.quorate.statemachine.wire.ServerResponse.CommittedRun;
@@ -28,7 +28,7 @@ final class AnswerRuns {
     private final List<Answer> answers;
     private final List<ServerResponse> responses = new ArrayList<>();
     /** Asked once a message for each shard. */
-    private final Map<HostedShard, Optional<LeaderHint>> hints = new IdentityHashMap<>();
+    private final Map<ManagedShard, Optional<LeaderHint>> hints = new IdentityHashMap<>();
 
     private AnswerRuns(List<Answer> answers) {
         this.answers = answers;
@@ -142,7 +142,7 @@ final class AnswerRuns {
         return end;
     }
 
-    private RejectedRun rejected(long firstId, int count, Optional<HostedShard> shard, Rejected rejected) {
+    private RejectedRun rejected(long firstId, int count, Optional<ManagedShard> shard, Rejected rejected) {
         RejectReason reason = rejected.reason();
         boolean elsewhere = reason == RejectReason.NOT_LEADER || reason == RejectReason.UNAVAILABLE;
         Optional<LeaderHint> hint =
@@ -150,7 +150,7 @@ final class AnswerRuns {
         return new RejectedRun(firstId, count, reason, rejected.message(), hint, rejected.owner());
     }
 
-    private static Optional<LeaderHint> hint(HostedShard shard) {
+    private static Optional<LeaderHint> hint(ManagedShard shard) {
         LogStatus status = shard.status();
         return status.leader()
                 .filter(leader -> !leader.equals(status.self()))

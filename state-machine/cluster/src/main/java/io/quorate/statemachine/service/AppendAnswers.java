@@ -1,7 +1,7 @@
 package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.host.AppendListener;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.wire.ClientRequest.AppendGroup;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;
@@ -11,13 +11,13 @@ import java.util.function.Consumer;
 /** Waits for the outcomes of a group of appends, and passes each on once. */
 final class AppendAnswers implements AppendListener {
     private final ServedShards served;
-    private final HostedShard shard;
+    private final ManagedShard shard;
     private final AppendGroup group;
     private final Consumer<Answer> answers;
     private final boolean[] answered;
     private final AtomicInteger unanswered;
 
-    AppendAnswers(ServedShards served, HostedShard shard, AppendGroup group, Consumer<Answer> answers) {
+    AppendAnswers(ServedShards served, ManagedShard shard, AppendGroup group, Consumer<Answer> answers) {
         this.served = served;
         this.shard = shard;
         this.group = group;

@@ -4,7 +4,7 @@ import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.authority.GenerationFloor;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.concurrent.DeferredWakeups;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.NodeCommands;
 import io.quorate.statemachine.route.RouteJson;
@@ -173,7 +173,7 @@ final class RequestHandler {
 
     private Location locate(Locate locate) {
         ShardLocator locator = served.locator();
-        Optional<HostedShard> shard =
+        Optional<ManagedShard> shard =
                 served.directory().find(locate.shard()).filter(replica -> !locator.isSuperseded(replica));
         Location location = locate(locate, shard);
         return locator.floorOf(locate.shard())
@@ -184,7 +184,7 @@ final class RequestHandler {
                 .orElse(location);
     }
 
-    private Location locate(Locate locate, Optional<HostedShard> shard) {
+    private Location locate(Locate locate, Optional<ManagedShard> shard) {
         if (shard.isEmpty()) {
             List<Peer> others = served.locator().peersOf(locate.shard());
             return new Location(locate.id(), Optional.empty(), Optional.empty(), Optional.empty(), 0, Lsn.ZERO, others);
@@ -205,7 +205,7 @@ final class RequestHandler {
     }
 
     /** The shard that is meant, or why it cannot be served. */
-    private record Target(Optional<HostedShard> shard, RejectReason reason, String message) {}
+    private record Target(Optional<ManagedShard> shard, RejectReason reason, String message) {}
 
     private Target find(ShardId id, Optional<UUID> life, Optional<String> denial) {
         if (denial.isPresent()) {
@@ -214,7 +214,7 @@ final class RequestHandler {
         if (wrongCluster.isPresent()) {
             return new Target(Optional.empty(), RejectReason.WRONG_IDENTITY, wrongCluster.get());
         }
-        Optional<HostedShard> shard = served.directory().find(id);
+        Optional<ManagedShard> shard = served.directory().find(id);
         if (shard.isEmpty()) {
             return new Target(
                     Optional.empty(),
@@ -252,7 +252,7 @@ final class RequestHandler {
         Target target = find(group.shard(), group.life(), denialOf(group));
         boolean room = target.shard().isPresent() && served.takeRoom(AppendAnswers.room(group));
         if (room) {
-            HostedShard shard = target.shard().get();
+            ManagedShard shard = target.shard().get();
             AppendAnswers pending = new AppendAnswers(served, shard, group, answers);
             try {
                 if (shard.ordering() == Ordering.PER_ORIGIN) {
@@ -280,7 +280,7 @@ final class RequestHandler {
     }
 
     /** Rejects the records that cannot be translated, and appends the others. */
-    private static void appendTranslated(HostedShard shard, AppendGroup group, AppendAnswers pending) {
+    private static void appendTranslated(ManagedShard shard, AppendGroup group, AppendAnswers pending) {
         List<LogRecord> records = new ArrayList<>(group.records().size());
         int[] positions = new int[group.records().size()];
         for (int position = 0; position < positions.length; position++) {
@@ -329,7 +329,7 @@ final class RequestHandler {
             } else if (!served.takeRoom(query.length() + ServedShards.REQUEST_BYTES)) {
                 refuse(id, query.length(), RejectReason.QUEUE_FULL, full());
             } else {
-                HostedShard shard = target.shard().get();
+                ManagedShard shard = target.shard().get();
                 PendingQuery pending = new PendingQuery(id, query.length(), shard);
                 try {
                     shard.query(
@@ -349,9 +349,9 @@ final class RequestHandler {
     private final class PendingQuery implements BiConsumer<QueryResult, Throwable> {
         private final long id;
         private final int credit;
-        private final HostedShard shard;
+        private final ManagedShard shard;
 
-        PendingQuery(long id, int credit, HostedShard shard) {
+        PendingQuery(long id, int credit, ManagedShard shard) {
             this.id = id;
             this.credit = credit;
             this.shard = shard;

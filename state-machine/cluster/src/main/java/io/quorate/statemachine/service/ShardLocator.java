@@ -1,7 +1,7 @@
 package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.authority.GenerationFloor;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
@@ -23,7 +23,7 @@ public interface ShardLocator {
     }
 
     /** Returns true if clients must look for another replica than this local one. */
-    default boolean isSuperseded(HostedShard replica) {
+    default boolean isSuperseded(ManagedShard replica) {
         return false;
     }
 
@@ -42,7 +42,7 @@ public interface ShardLocator {
     static ShardLocator neighbours(ShardDirectory shards) {
         return shard -> {
             Map<String, Peer> byAddress = new TreeMap<>();
-            for (HostedShard hosted : shards.all()) {
+            for (ManagedShard hosted : shards.all()) {
                 for (Peer peer : hosted.status().peers()) {
                     byAddress.put(peer.address(), peer);
                 }

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.ship.NoteLink;
@@ -41,7 +41,7 @@ public final class ShipService implements BindableService {
     private final Function<ShipRequest, Optional<ShipAnswer>> preloads;
 
     private final Optional<Notes> notes;
-    private final BiFunction<HostedShard, LogRecord, Optional<Rejected>> admission;
+    private final BiFunction<ManagedShard, LogRecord, Optional<Rejected>> admission;
 
     /** What a node knows of logs beyond the replicas that it has. */
     public interface Notes {
@@ -64,7 +64,7 @@ public final class ShipService implements BindableService {
             Function<ShipRequest, Optional<ShipAnswer>> preloads,
             Function<ShardId, List<String>> members,
             Optional<Notes> notes,
-            BiFunction<HostedShard, LogRecord, Optional<Rejected>> admission) {
+            BiFunction<ManagedShard, LogRecord, Optional<Rejected>> admission) {
         this.admission = admission;
         this.notes = notes;
         this.maxUncompressedBytes = limits.maxInboundBytes();
@@ -98,7 +98,7 @@ public final class ShipService implements BindableService {
         if (note.isPresent() && notes.isPresent()) {
             return CompletableFuture.completedFuture(notes.get().answer(request.shard(), note.get()));
         }
-        Optional<HostedShard> shard = shards.find(request.shard());
+        Optional<ManagedShard> shard = shards.find(request.shard());
         if (shard.filter(found -> found.ordering() == Ordering.PER_ORIGIN).isPresent()) {
             return CompletableFuture.completedFuture(ShipAnswer.refused(
                     RejectReason.INVALID,

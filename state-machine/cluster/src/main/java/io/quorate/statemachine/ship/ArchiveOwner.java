@@ -1,6 +1,6 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.ArchiveManifest;
@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  * @param isSeparate tells the histories of which the lineage knows that this shard only has a copy
  */
 record ArchiveOwner(ShardDescriptor shard, LogHistory history, OwnedKeys keys, Predicate<LogHistory> isSeparate) {
-    static ArchiveOwner of(HostedShard shard, BiPredicate<HostedShard, LogHistory> isSeparate) {
+    static ArchiveOwner of(ManagedShard shard, BiPredicate<ManagedShard, LogHistory> isSeparate) {
         return new ArchiveOwner(
                 shard.descriptor(),
                 shard.shipping().standing().history(),

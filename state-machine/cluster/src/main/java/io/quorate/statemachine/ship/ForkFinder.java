@@ -1,7 +1,7 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.LogFork;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -22,13 +22,13 @@ import java.util.function.Function;
  * former primary's leader.
  */
 final class ForkFinder {
-    private final HostedShard shard;
+    private final ManagedShard shard;
     private final Lsn promotion;
     private final Function<String, StandbyLink> connect;
     private final List<String> problems = new ArrayList<>();
 
     /** @param promotion the last entry that the successor had when it was promoted */
-    ForkFinder(HostedShard shard, Lsn promotion, Function<String, StandbyLink> connect) {
+    ForkFinder(ManagedShard shard, Lsn promotion, Function<String, StandbyLink> connect) {
         this.shard = shard;
         this.promotion = promotion;
         this.connect = connect;

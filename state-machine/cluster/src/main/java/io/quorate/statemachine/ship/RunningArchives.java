@@ -1,6 +1,6 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
@@ -52,10 +52,10 @@ public final class RunningArchives {
     /** The end of each hold, as {@link System#nanoTime}, by group. */
     private final Map<UUID, Long> holds = new ConcurrentHashMap<>();
 
-    private volatile BiPredicate<HostedShard, LogHistory> isSeparate = (shard, history) -> false;
-    private volatile Function<HostedShard, Optional<Bytes>> origins = shard -> Optional.empty();
+    private volatile BiPredicate<ManagedShard, LogHistory> isSeparate = (shard, history) -> false;
+    private volatile Function<ManagedShard, Optional<Bytes>> origins = shard -> Optional.empty();
 
-    private volatile Optional<BiFunction<HostedShard, String, DamageReports>> reports = Optional.empty();
+    private volatile Optional<BiFunction<ManagedShard, String, DamageReports>> reports = Optional.empty();
 
     /** @param starter returns the archiver of an active slot, and starts it if it is not running yet */
     RunningArchives(Function<SlotSource, Optional<Archiver>> starter) {
@@ -63,34 +63,34 @@ public final class RunningArchives {
     }
 
     /** Sets what tells whether a shard is an independent copy of a log, and so not its successor. */
-    public void recognizeCopiesWith(BiPredicate<HostedShard, LogHistory> test) {
+    public void recognizeCopiesWith(BiPredicate<ManagedShard, LogHistory> test) {
         isSeparate = test;
     }
 
     /** Sets what tells a restore in another cluster where a shard runs. It must be quick. */
-    public void describeOriginsWith(Function<HostedShard, Optional<Bytes>> describe) {
+    public void describeOriginsWith(Function<ManagedShard, Optional<Bytes>> describe) {
         origins = describe;
     }
 
     /** Sets where the lasting damage of a shard's archive at a place is reported. It applies to the archivers that start later. */
-    public void reportDamageTo(BiFunction<HostedShard, String, DamageReports> receiver) {
+    public void reportDamageTo(BiFunction<ManagedShard, String, DamageReports> receiver) {
         reports = Optional.of(receiver);
     }
 
-    Optional<DamageReports> reportsOf(HostedShard shard, String place) {
+    Optional<DamageReports> reportsOf(ManagedShard shard, String place) {
         return reports.map(receiver -> receiver.apply(shard, place));
     }
 
-    Optional<Bytes> originOf(HostedShard shard) {
+    Optional<Bytes> originOf(ManagedShard shard) {
         return origins.apply(shard);
     }
 
-    ArchiveOwner ownerOf(HostedShard shard) {
+    ArchiveOwner ownerOf(ManagedShard shard) {
         return ArchiveOwner.of(shard, isSeparate);
     }
 
     /** Returns why a shard must not write to a place. Blocking. */
-    public Optional<String> objection(HostedShard shard, ArchiveStore store, String place) throws IOException {
+    public Optional<String> objection(ManagedShard shard, ArchiveStore store, String place) throws IOException {
         return Archive.find(store).flatMap(archive -> ownerOf(shard).objectionTo(archive.manifest(), place));
     }
 
@@ -105,7 +105,7 @@ public final class RunningArchives {
     }
 
     /** Passes a sender's refusal of appends on, unless the shard is held anyway. */
-    synchronized void pushBack(HostedShard shard, Optional<Rejected> refusal) {
+    synchronized void pushBack(ManagedShard shard, Optional<Rejected> refusal) {
         boolean held = !holds.isEmpty() && holds.containsKey(shard.descriptor().groupId());
         shard.shipping().pushBack(held ? Optional.of(ENDING) : refusal);
     }
@@ -124,21 +124,21 @@ public final class RunningArchives {
     }
 
     /** Returns the way to end a slot's archive, if it has one. The shard must be led here. */
-    public Optional<ArchiveEnding> ending(HostedShard shard, String slotName, Duration wait) {
+    public Optional<ArchiveEnding> ending(ManagedShard shard, String slotName, Duration wait) {
         return archiveSlots(shard).stream()
                 .filter(slot -> slot.name().equals(slotName))
                 .findAny()
                 .map(slot -> ending(shard, slot, wait));
     }
 
-    private ArchiveEnding ending(HostedShard shard, Slot slot, Duration wait) {
+    private ArchiveEnding ending(ManagedShard shard, Slot slot, Duration wait) {
         SlotSource source = new SlotSource(shard, slot.name(), slot.target());
         Optional<Archiver> archiver =
                 slot.condition() == Slot.Condition.ACTIVE ? starter.apply(source) : Optional.empty();
         return new ArchiveEnding(source, slot, archiver, wait);
     }
 
-    private static List<Slot> archiveSlots(HostedShard shard) {
+    private static List<Slot> archiveSlots(ManagedShard shard) {
         return shard.slots().stream()
                 .map(SlotStatus::slot)
                 .filter(slot -> ArchiveTarget.isOne(slot.target()))
@@ -146,7 +146,7 @@ public final class RunningArchives {
     }
 
     /** Completes the archives of a shard that was demoted or is about to be removed, and returns what they lack. It takes up to twice the wait. */
-    public List<String> complete(HostedShard shard, Duration wait) {
+    public List<String> complete(ManagedShard shard, Duration wait) {
         List<Slot> slots = archiveSlots(shard);
         List<ArchiveEnding> endings = slots.stream()
                 .map(slot -> ending(shard, slot, wait.dividedBy(slots.size())))
@@ -161,7 +161,7 @@ public final class RunningArchives {
         return shortfalls;
     }
 
-    private synchronized void hold(HostedShard shard, Duration duration) {
+    private synchronized void hold(ManagedShard shard, Duration duration) {
         holds.put(shard.descriptor().groupId(), System.nanoTime() + duration.toNanos());
         shard.shipping().pushBack(Optional.of(ENDING));
     }

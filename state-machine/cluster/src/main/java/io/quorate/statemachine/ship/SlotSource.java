@@ -1,6 +1,6 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.topology.ShardId;
@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /** What a shard's leader offers to a sender, and the slot that it serves. Equal where the sender need not be another one. */
-record SlotSource(HostedShard shard, String slot, String target) {
+record SlotSource(ManagedShard shard, String slot, String target) {
     static final SliceLimits ONE = new SliceLimits(1, 1);
     static final Duration PATIENCE = Duration.ofSeconds(20);
 

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
@@ -20,7 +20,7 @@ final class StandbyNews {
     private static final Duration EACH = Duration.ofMillis(200);
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-    private final HostedShard shard;
+    private final ManagedShard shard;
     /** In which the sender leads. */
     private long epoch;
     /** Of the standby's last answer. */
@@ -33,7 +33,7 @@ final class StandbyNews {
     private long askedNanos = System.nanoTime() - EACH.toNanos();
     private final Freshness fresh = new Freshness();
 
-    StandbyNews(HostedShard shard) {
+    StandbyNews(ManagedShard shard) {
         this.shard = shard;
     }
 

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.LogFork;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.ShardId;
@@ -55,17 +55,17 @@ public final class StandbyShippers implements AutoCloseable {
          * @param ask sends the text of a {@link NoteLink}
          */
         BooleanSupplier introduce(
-                HostedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask);
+                ManagedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask);
 
         /** Returns why a standby belongs to another primary, so that it must not even be greeted. Blocking. */
         default Optional<String> objectionTo(
-                HostedShard primary, ShipTarget target, Function<String, NoteLink.Reply> ask) {
+                ManagedShard primary, ShipTarget target, Function<String, NoteLink.Reply> ask) {
             return Optional.empty();
         }
 
         /** Returns why a connection leads to another cluster than that of the slot's standby, whose answers must not count. Blocking. */
         default Optional<String> objectionToReceiver(
-                HostedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask) {
+                ManagedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask) {
             return Optional.empty();
         }
 
@@ -79,7 +79,7 @@ public final class StandbyShippers implements AutoCloseable {
          * not tell. Blocking.
          */
         default boolean mayBeCopy(
-                HostedShard primary, LogHistory receiver, Lsn slotPosition, Function<String, NoteLink.Reply> ask) {
+                ManagedShard primary, LogHistory receiver, Lsn slotPosition, Function<String, NoteLink.Reply> ask) {
             return false;
         }
     }
@@ -130,10 +130,10 @@ public final class StandbyShippers implements AutoCloseable {
     }
 
     /** Begins and ends what the slots of these shards ask for. */
-    public synchronized void look(Collection<HostedShard> shards) {
+    public synchronized void look(Collection<ManagedShard> shards) {
         Map<Key, SlotSource> wanted = new HashMap<>();
         Set<UUID> led = new HashSet<>();
-        for (HostedShard shard : shards) {
+        for (ManagedShard shard : shards) {
             // A shard without slots matters only if a sender may have to be dismissed.
             if ((!running.isEmpty() || !shard.slots().isEmpty())
                     && shard.status().leads()) {
@@ -174,7 +174,7 @@ public final class StandbyShippers implements AutoCloseable {
      * @param successor where it is, if that is known apart from the slots
      * @throws ReadUnavailableException if this node cannot read the shard's log as its leader now
      */
-    public LogFork findFork(HostedShard shard, Lsn promotion, Optional<ShipTarget> successor) {
+    public LogFork findFork(ManagedShard shard, Lsn promotion, Optional<ShipTarget> successor) {
         try {
             return new ForkFinder(shard, promotion, connect).find(successor);
         } catch (StandbyLostException e) {
@@ -187,7 +187,7 @@ public final class StandbyShippers implements AutoCloseable {
      *
      * @param successor where it is, if that is known apart from the slots
      */
-    public Optional<String> checkSuccessor(HostedShard shard, Lsn last, Optional<ShipTarget> successor) {
+    public Optional<String> checkSuccessor(ManagedShard shard, Lsn last, Optional<ShipTarget> successor) {
         return new SuccessorCheck(shard, last, connect).objection(successor, threads);
     }
 
@@ -196,7 +196,7 @@ public final class StandbyShippers implements AutoCloseable {
      *
      * @throws ReadUnavailableException if this node cannot tell now
      */
-    public static boolean wasConfirmed(HostedShard shard, String slot) {
+    public static boolean wasConfirmed(ManagedShard shard, String slot) {
         try {
             return new SlotSource(shard, slot, "").wasConfirmed();
         } catch (StandbyLostException e) {
@@ -204,10 +204,10 @@ public final class StandbyShippers implements AutoCloseable {
         }
     }
 
-    private void pushBack(Collection<HostedShard> shards) {
+    private void pushBack(Collection<ManagedShard> shards) {
         Map<UUID, Rejected> refusals = new HashMap<>();
         running.forEach((key, sender) -> sender.backPressure().ifPresent(why -> refusals.put(key.group(), why)));
-        for (HostedShard shard : shards) {
+        for (ManagedShard shard : shards) {
             archives.pushBack(
                     shard,
                     refusals.isEmpty()
@@ -217,7 +217,7 @@ public final class StandbyShippers implements AutoCloseable {
         }
     }
 
-    private static Optional<SlotSource> source(HostedShard shard, Slot slot) {
+    private static Optional<SlotSource> source(ManagedShard shard, Slot slot) {
         if (slot.target().isEmpty()
                 || slot.condition() != Slot.Condition.ACTIVE && ArchiveTarget.isOne(slot.target())) {
             return Optional.empty();

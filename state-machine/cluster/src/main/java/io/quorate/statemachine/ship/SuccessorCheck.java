@@ -1,6 +1,6 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
@@ -35,11 +35,11 @@ final class SuccessorCheck {
     /** How a leader with a state refuses its predecessor. A witness, or a node that has lost the shard, may also know the history. */
     private static final Set<RejectReason> OF_A_LEADER = Set.of(RejectReason.OTHER_HISTORY, RejectReason.DISK_FULL);
 
-    private final HostedShard shard;
+    private final ManagedShard shard;
     private final Lsn last;
     private final Function<String, StandbyLink> connect;
 
-    SuccessorCheck(HostedShard shard, Lsn last, Function<String, StandbyLink> connect) {
+    SuccessorCheck(ManagedShard shard, Lsn last, Function<String, StandbyLink> connect) {
         this.shard = shard;
         this.last = last;
         this.connect = connect;

@@ -2,7 +2,7 @@ package io.quorate.statemachine.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.net.frames.Delivery;
@@ -72,12 +72,12 @@ class PortLimitsTest {
             new ServedNode(new ClusterId(UUID.randomUUID()), new PeerId(new NodeId("n1"), new Incarnation(1))),
             new ShardDirectory() {
                 @Override
-                public Optional<HostedShard> find(ShardId shard) {
+                public Optional<ManagedShard> find(ShardId shard) {
                     return Optional.empty();
                 }
 
                 @Override
-                public Collection<HostedShard> all() {
+                public Collection<ManagedShard> all() {
                     return List.of();
                 }
             },

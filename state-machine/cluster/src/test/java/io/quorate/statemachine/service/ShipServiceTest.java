@@ -2,7 +2,7 @@ package io.quorate.statemachine.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
@@ -22,12 +22,12 @@ class ShipServiceTest {
     private final ShipService service = new ShipService(
             new ShardDirectory() {
                 @Override
-                public Optional<HostedShard> find(ShardId shard) {
+                public Optional<ManagedShard> find(ShardId shard) {
                     return Optional.empty();
                 }
 
                 @Override
-                public Collection<HostedShard> all() {
+                public Collection<ManagedShard> all() {
                     return List.of();
                 }
             },

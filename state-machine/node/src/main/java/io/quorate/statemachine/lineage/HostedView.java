@@ -1,7 +1,7 @@
 package io.quorate.statemachine.lineage;
 
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.lineage.core.FamilyMember;
 import io.quorate.statemachine.lineage.core.Receiver;
 import io.quorate.statemachine.lineage.core.ShardView;
@@ -18,12 +18,12 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** A Raft or Paxos replica as the lineage reads it. */
-public record HostedView(HostedShard replica) implements ShardView {
+public record HostedView(ManagedShard replica) implements ShardView {
     /** A standby that has heard its primary within this time still has one. */
     private static final Duration RECENTLY = Duration.ofSeconds(5);
 
     /** Returns nothing for a gossip replica, which has no single log. */
-    public static Optional<ShardView> ofAny(HostedShard replica) {
+    public static Optional<ShardView> ofAny(ManagedShard replica) {
         return replica.ordering() == Ordering.TOTAL ? Optional.of(new HostedView(replica)) : Optional.empty();
     }
 

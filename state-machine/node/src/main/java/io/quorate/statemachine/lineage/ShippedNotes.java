@@ -1,6 +1,6 @@
 package io.quorate.statemachine.lineage;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.lineage.core.Family.Attachment;
 import io.quorate.statemachine.lineage.core.FamilyNote;
 import io.quorate.statemachine.service.AdminException;
@@ -46,7 +46,7 @@ public final class ShippedNotes implements ShipService.Notes, StandbyShippers.In
 
     @Override
     public BooleanSupplier introduce(
-            HostedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask) {
+            ManagedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask) {
         boolean awaited = primary.slots().stream()
                 .anyMatch(status ->
                         status.slot().name().equals(slot) && status.slot().awaited());
@@ -60,7 +60,7 @@ public final class ShippedNotes implements ShipService.Notes, StandbyShippers.In
     }
 
     @Override
-    public Optional<String> objectionTo(HostedShard primary, ShipTarget target, Function<String, NoteLink.Reply> ask) {
+    public Optional<String> objectionTo(ManagedShard primary, ShipTarget target, Function<String, NoteLink.Reply> ask) {
         HostedView view = new HostedView(primary);
         return notes.objectionToShipping(
                 view, view.receiverOf(target), (shard, note) -> replyOf(ask.apply(LineageFile.print(note))));
@@ -68,7 +68,7 @@ public final class ShippedNotes implements ShipService.Notes, StandbyShippers.In
 
     @Override
     public Optional<String> objectionToReceiver(
-            HostedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask) {
+            ManagedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask) {
         HostedView view = new HostedView(primary);
         return notes.objectionToReceiver(
                 view, slot, view.receiverOf(target), (shard, note) -> replyOf(ask.apply(LineageFile.print(note))));
@@ -81,7 +81,7 @@ public final class ShippedNotes implements ShipService.Notes, StandbyShippers.In
 
     @Override
     public boolean mayBeCopy(
-            HostedShard primary, LogHistory receiver, Lsn slotPosition, Function<String, NoteLink.Reply> ask) {
+            ManagedShard primary, LogHistory receiver, Lsn slotPosition, Function<String, NoteLink.Reply> ask) {
         return notes.mayBeCopy(
                 new HostedView(primary), receiver, slotPosition, note -> replyOf(ask.apply(LineageFile.print(note))));
     }

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.messages;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.HashRing;
 import io.quorate.topology.route.Route;
@@ -25,7 +25,7 @@ final class Destinations {
     /** @param mayBeAlone whether the shard sends to itself if the reading has no route for it */
     private record Basis(Optional<KnownRoutes.Reading> reading, boolean mayBeAlone) {}
 
-    private final HostedShard replica;
+    private final ManagedShard replica;
     private final ShardId shard;
     private final KnownRoutes routes;
     private final BooleanSupplier hasSent;
@@ -35,7 +35,7 @@ final class Destinations {
     private Optional<Map<ShardId, Bytes>> receivers = Optional.empty();
     private Optional<String> problem = Optional.empty();
 
-    Destinations(HostedShard replica, KnownRoutes routes, BooleanSupplier hasSent) {
+    Destinations(ManagedShard replica, KnownRoutes routes, BooleanSupplier hasSent) {
         this.replica = replica;
         this.shard = replica.descriptor().shard();
         this.routes = routes;

@@ -2,7 +2,7 @@ package io.quorate.statemachine.messages;
 
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.topology.ShardId;
@@ -29,7 +29,7 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
     /** Pending messages may wait for nothing but another route. */
     private static final long ROUTE_CHECK_MILLIS = 500;
 
-    private final HostedShard replica;
+    private final ManagedShard replica;
     private final ShardId shard;
     private final Supplier<QuorateClient> client;
     private final Destinations destinations;
@@ -43,7 +43,7 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
     private volatile MessageFindings.Reasons reasons = new MessageFindings.Reasons(List.of(), List.of(), List.of());
 
     HostedCourier(
-            HostedShard replica,
+            ManagedShard replica,
             MessageSender sender,
             Supplier<QuorateClient> client,
             KnownRoutes routes,

@@ -3,7 +3,7 @@ package io.quorate.statemachine.messages;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.route.MessageSender;
@@ -58,7 +58,7 @@ public final class MessageModule implements NodeModule {
         serving.ifPresent(Serving::close);
     }
 
-    private static Optional<MessageSender> sender(HostedShard replica) {
+    private static Optional<MessageSender> sender(ManagedShard replica) {
         return replica.ordering() == Ordering.TOTAL
                         && replica.hostedApplication().leads()
                         && replica.hostedApplication().instance() instanceof MessageSender sender
@@ -71,7 +71,7 @@ public final class MessageModule implements NodeModule {
         final ModuleContext node;
         final ScheduledThreadPoolExecutor timer;
         final PeerFacts peers;
-        final Map<HostedShard, Task> tasks = new ConcurrentHashMap<>();
+        final Map<ManagedShard, Task> tasks = new ConcurrentHashMap<>();
         final KnownRoutes routes =
                 new KnownRoutes(this::client, () -> tasks.values().forEach(Task::wake));
         private Optional<QuorateClient> client = Optional.empty();
@@ -93,7 +93,7 @@ public final class MessageModule implements NodeModule {
         }
 
         void check() {
-            for (HostedShard replica : node.shards().served().changed(this)) {
+            for (ManagedShard replica : node.shards().served().changed(this)) {
                 Optional.ofNullable(tasks.get(replica)).ifPresent(Task::run);
                 if (!tasks.containsKey(replica) && node.shards().served().serves(replica)) {
                     sender(replica).ifPresent(sender -> tasks.put(replica, new Task(this, replica, sender)));
@@ -121,7 +121,7 @@ public final class MessageModule implements NodeModule {
     /** Schedules the steps of one courier. */
     private static final class Task implements Runnable {
         final Serving serving;
-        final HostedShard replica;
+        final ManagedShard replica;
         final ShardId shard;
         final HostedCourier courier;
         final long epoch;
@@ -130,7 +130,7 @@ public final class MessageModule implements NodeModule {
         boolean listens;
         boolean ended;
 
-        Task(Serving serving, HostedShard replica, MessageSender sender) {
+        Task(Serving serving, ManagedShard replica, MessageSender sender) {
             this.serving = serving;
             this.replica = replica;
             this.shard = replica.descriptor().shard();

@@ -2,7 +2,7 @@ package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.authority.GenerationFloor;
 import io.quorate.statemachine.authority.Ruling;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.ShardLocator;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.Peer;
@@ -35,7 +35,7 @@ record InformedLocator(ShardHost host) implements ShardLocator {
     }
 
     @Override
-    public boolean isSuperseded(HostedShard replica) {
+    public boolean isSuperseded(ManagedShard replica) {
         return host.authority().rule(replica) != Ruling.SERVE;
     }
 

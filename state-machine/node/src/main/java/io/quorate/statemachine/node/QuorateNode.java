@@ -588,7 +588,8 @@ public final class QuorateNode implements AutoCloseable {
         shards.shards().authority().restrict(replica -> claimed.notice());
         keepLineage(cluster, shards.shards());
         ServedNode self = new ServedNode(cluster, identity().peer());
-        ClientService clients = new ClientService(self, shards, new InformedLocator(shards.shards()), limits());
+        ClientService clients =
+                new ClientService(self, shards.shards(), new InformedLocator(shards.shards()), limits());
         client.attach(clients);
         QuorateServices services = new QuorateServices(
                 clients, standbysOf(shards), new ChunkService(self, chunks), operations, extras.heap());
@@ -699,7 +700,7 @@ public final class QuorateNode implements AutoCloseable {
 
     private ShipService standbysOf(RatisShardHost shards) {
         return new ShipService(
-                shards,
+                shards.shards(),
                 limits(),
                 shards.shards().preloads()::take,
                 shard -> shards.shards().authority().facts().of(shard).stream()

@@ -8,7 +8,7 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.client.KvClient;
@@ -135,7 +135,7 @@ final class RouteListenerModule implements NodeModule, RouteFollower.Host {
                 .map(RouteListenerModule::describe);
     }
 
-    private static RouteFollower.Replica describe(HostedShard replica) {
+    private static RouteFollower.Replica describe(ManagedShard replica) {
         Standing standing = replica.shipping().standing();
         return new RouteFollower.Replica(
                 standing.history().lives().stream()

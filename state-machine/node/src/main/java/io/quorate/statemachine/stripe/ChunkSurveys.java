@@ -1,7 +1,7 @@
 package io.quorate.statemachine.stripe;
 
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
@@ -53,11 +53,11 @@ public final class ChunkSurveys {
 
     private final ChunkNodes nodes;
     private final BooleanSupplier refreshNodes;
-    private final Consumer<HostedShard> lacksChunks;
+    private final Consumer<ManagedShard> lacksChunks;
     private final Executor executor;
 
     /** Guarded by this. Each has at most one survey waiting or running, which bounds the executor's queue. */
-    private final Map<HostedShard, Watched> watched = new HashMap<>();
+    private final Map<ManagedShard, Watched> watched = new HashMap<>();
 
     /** A result holds only for the leadership and the incarnations of the nodes under which its survey began. */
     private record Premises(long epoch, Set<PeerId> peers) {}
@@ -65,13 +65,13 @@ public final class ChunkSurveys {
     private record Result(Premises premises, ChunkHealth health, long endedNanos, long reuseNanos) {}
 
     private final class Watched {
-        private final HostedShard shard;
+        private final ManagedShard shard;
         private volatile Optional<Result> last = Optional.empty();
         private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
         private long beganNanos;
         private volatile Premises wanted;
 
-        Watched(HostedShard shard) {
+        Watched(ManagedShard shard) {
             this.shard = shard;
         }
 
@@ -140,7 +140,7 @@ public final class ChunkSurveys {
      * @param lacksChunks is told of each shard that has more chunks to rebuild than at its last survey
      */
     public ChunkSurveys(
-            ChunkNodes nodes, BooleanSupplier refreshNodes, Consumer<HostedShard> lacksChunks, ThreadOwner threads) {
+            ChunkNodes nodes, BooleanSupplier refreshNodes, Consumer<ManagedShard> lacksChunks, ThreadOwner threads) {
         this.nodes = nodes;
         this.refreshNodes = refreshNodes;
         this.lacksChunks = lacksChunks;
@@ -148,7 +148,7 @@ public final class ChunkSurveys {
     }
 
     /** Starts the surveys that are due. The arguments are those of {@link #findings}. */
-    public void poll(Collection<HostedShard> shards, Supplier<Set<PeerId>> peers) {
+    public void poll(Collection<ManagedShard> shards, Supplier<Set<PeerId>> peers) {
         watch(shards, peers).forEach((one, premises) -> one.refresh(premises, result -> MAX_REUSE_NANOS));
     }
 
@@ -158,7 +158,7 @@ public final class ChunkSurveys {
      * @param shards includes all replicas on this node that have objects
      * @param peers gives the incarnations of the nodes as this node knows them
      */
-    public List<ClusterFinding> findings(Collection<HostedShard> shards, Supplier<Set<PeerId>> peers) {
+    public List<ClusterFinding> findings(Collection<ManagedShard> shards, Supplier<Set<PeerId>> peers) {
         Map<Watched, Premises> led = watch(shards, peers);
         led.forEach((one, premises) -> one.refresh(premises, Result::reuseNanos));
         List<ClusterFinding> findings = new ArrayList<>();
@@ -173,15 +173,15 @@ public final class ChunkSurveys {
         return findings;
     }
 
-    private synchronized Map<Watched, Premises> watch(Collection<HostedShard> shards, Supplier<Set<PeerId>> peers) {
-        Set<HostedShard> owners = shards.stream()
+    private synchronized Map<Watched, Premises> watch(Collection<ManagedShard> shards, Supplier<Set<PeerId>> peers) {
+        Set<ManagedShard> owners = shards.stream()
                 .filter(shard -> !shard.objects().published().isEmpty()
                         && shard.status().leads()
                         && !shard.shipping().standing().standby())
                 .collect(Collectors.toSet());
         watched.keySet().retainAll(owners);
         Map<Watched, Premises> led = new HashMap<>();
-        for (HostedShard shard : owners) {
+        for (ManagedShard shard : owners) {
             led.put(
                     watched.computeIfAbsent(shard, Watched::new),
                     new Premises(shard.status().epoch(), peers.get()));

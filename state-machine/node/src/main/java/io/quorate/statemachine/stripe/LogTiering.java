@@ -1,6 +1,6 @@
 package io.quorate.statemachine.stripe;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
@@ -46,12 +46,12 @@ final class LogTiering {
     /** Moved at once then: one is sent while another is checked, begun or synced. */
     private static final int AT_ONCE = 2;
 
-    private final HostedShard shard;
+    private final ManagedShard shard;
     private final StripedStore store;
     private final ThreadOwner owner;
     private final long bytesPerSecond;
 
-    LogTiering(HostedShard shard, StripedStore store, long bytesPerSecond, ThreadOwner owner) {
+    LogTiering(ManagedShard shard, StripedStore store, long bytesPerSecond, ThreadOwner owner) {
         this.owner = owner;
         this.shard = shard;
         this.store = store;

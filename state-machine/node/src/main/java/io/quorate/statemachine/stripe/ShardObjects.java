@@ -1,7 +1,7 @@
 package io.quorate.statemachine.stripe;
 
 import io.quorate.statemachine.cluster.protocol.ScrubOps;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -21,12 +21,12 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /** The log of a shard that this node leads. */
-public record ShardObjects(HostedShard shard, DestroyedFiles losses, Consumer<ScrubOps.Outcome> scrubs)
+public record ShardObjects(ManagedShard shard, DestroyedFiles losses, Consumer<ScrubOps.Outcome> scrubs)
         implements ObjectLog {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** Creates a log that reports destroyed files and scrubs to no one. */
-    public ShardObjects(HostedShard shard) {
+    public ShardObjects(ManagedShard shard) {
         this(shard, new DestroyedFiles(loss -> {}), outcome -> {});
     }
 

@@ -4,7 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.ScrubOps;
 import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.engine.ThreadOwner;
@@ -62,8 +62,8 @@ public final class StripeKeeper {
     private static final UUID NODE = new UUID(0, 0);
 
     private final ChunkNodes nodes;
-    private final Supplier<Collection<HostedShard>> shards;
-    private final Supplier<Collection<HostedShard>> active;
+    private final Supplier<Collection<ManagedShard>> shards;
+    private final Supplier<Collection<ManagedShard>> active;
     private final Runnable sweep;
     private final Consumer<PossibleLoss> losses;
 
@@ -100,8 +100,8 @@ public final class StripeKeeper {
      */
     public StripeKeeper(
             ChunkNodes nodes,
-            Supplier<Collection<HostedShard>> shards,
-            Supplier<Collection<HostedShard>> active,
+            Supplier<Collection<ManagedShard>> shards,
+            Supplier<Collection<ManagedShard>> active,
             Runnable sweep,
             Consumer<PossibleLoss> losses,
             ThreadOwner threads) {
@@ -110,8 +110,8 @@ public final class StripeKeeper {
 
     public StripeKeeper(
             ChunkNodes nodes,
-            Supplier<Collection<HostedShard>> shards,
-            Supplier<Collection<HostedShard>> active,
+            Supplier<Collection<ManagedShard>> shards,
+            Supplier<Collection<ManagedShard>> active,
             Runnable sweep,
             Consumer<PossibleLoss> losses,
             LongSupplier clockNanos,
@@ -141,21 +141,21 @@ public final class StripeKeeper {
     }
 
     /** Has a shard surveyed and rebuilt at the next check, instead of up to a minute later. */
-    public void rebuildSoon(HostedShard shard) {
+    public void rebuildSoon(ManagedShard shard) {
         urgent.add(shard.descriptor().groupId());
     }
 
     /** Returns how many parts of its striped objects a shard's leader found missing at its last survey. */
-    public static long missingParts(HostedShard shard) {
+    public static long missingParts(ManagedShard shard) {
         return StripeMetrics.missing(shard);
     }
 
     private interface Work {
-        void on(HostedShard shard, StripedStore store) throws IOException;
+        void on(ManagedShard shard, StripedStore store) throws IOException;
     }
 
-    private void forEachLed(Collection<HostedShard> among, Work work) {
-        for (HostedShard shard : among) {
+    private void forEachLed(Collection<ManagedShard> among, Work work) {
+        for (ManagedShard shard : among) {
             // objects are the primary's: a standby has none
             if (shard.status().leads() && !shard.shipping().standing().standby()) {
                 tryOn(shard, work);
@@ -164,7 +164,7 @@ public final class StripeKeeper {
     }
 
     /** What fails is tried again, and keeps nothing else from being done. */
-    private void tryOn(HostedShard shard, Work work) {
+    private void tryOn(ManagedShard shard, Work work) {
         try {
             work.on(shard, new StripedStore(new ShardObjects(shard), nodes));
         } catch (IOException e) {
@@ -191,7 +191,7 @@ public final class StripeKeeper {
             this.everyNanos = every.toNanos();
         }
 
-        boolean isDue(HostedShard shard) {
+        boolean isDue(ManagedShard shard) {
             return isDue(shard.descriptor().groupId());
         }
 
@@ -208,7 +208,7 @@ public final class StripeKeeper {
     /** Of a shard as it is open now, and ends with it. */
     private record Kept(StripeMetrics metrics, Turns turns) {}
 
-    private Kept kept(HostedShard shard) {
+    private Kept kept(ManagedShard shard) {
         return kept.computeIfAbsent(
                 shard.metrics(),
                 opened -> new Kept(
@@ -232,7 +232,7 @@ public final class StripeKeeper {
         boolean all = fullPasses.isDue(NODE);
         if (all) {
             kept.keySet()
-                    .retainAll(shards.get().stream().map(HostedShard::metrics).collect(Collectors.toSet()));
+                    .retainAll(shards.get().stream().map(ManagedShard::metrics).collect(Collectors.toSet()));
         }
         forEachLed((all ? shards : active).get(), (shard, store) -> {
             boolean hasObjects = !shard.objects().equals(Listing.EMPTY);
@@ -253,19 +253,19 @@ public final class StripeKeeper {
     }
 
     /** Whether moving log failed a moment ago. */
-    private boolean isResting(HostedShard shard) {
+    private boolean isResting(ManagedShard shard) {
         Long until = restsUntil.get(shard.descriptor().groupId());
         return until != null && clockNanos.getAsLong() - until < 0;
     }
 
-    private void tier(HostedShard shard, StripedStore store) throws IOException {
+    private void tier(ManagedShard shard, StripedStore store) throws IOException {
         restsUntil.put(shard.descriptor().groupId(), clockNanos.getAsLong() + REST.toNanos());
         moreLog |= new LogTiering(shard, store, BackgroundRead.LOG_TIERING.bytesPerSecond(), threads)
                 .run(endOfTurn(shard, TIERING_TURN));
         restsUntil.remove(shard.descriptor().groupId());
     }
 
-    private void rebuild(HostedShard shard, StripedStore store) throws IOException {
+    private void rebuild(ManagedShard shard, StripedStore store) throws IOException {
         Survey survey = store.survey();
         Kept own = kept(shard);
         own.metrics.surveyed(survey);
@@ -309,7 +309,7 @@ public final class StripeKeeper {
         });
     }
 
-    private void scrub(HostedShard shard, Kept own) throws IOException {
+    private void scrub(ManagedShard shard, Kept own) throws IOException {
         if (own.turns.isScrubUnderWay() || scrubs.isDue(shard)) {
             own.turns.scrub(endOfTurn(shard, TURN), report -> {
                 own.metrics.scrubbed(report);
@@ -320,7 +320,7 @@ public final class StripeKeeper {
     }
 
     /** Ends what takes long once it is somebody else's, or has had its turn. */
-    private BooleanSupplier endOfTurn(HostedShard shard, Duration turn) {
+    private BooleanSupplier endOfTurn(ManagedShard shard, Duration turn) {
         long end = clockNanos.getAsLong() + turn.toNanos();
         return () -> threads.isStopped() || !shard.status().leads() || clockNanos.getAsLong() - end > 0;
     }

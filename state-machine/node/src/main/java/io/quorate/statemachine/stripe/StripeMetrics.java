@@ -2,7 +2,7 @@ package io.quorate.statemachine.stripe;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.metrics.MetricName;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.store.Rebuild;
@@ -13,12 +13,12 @@ import java.util.function.Supplier;
 
 /** What a shard's leader knows of its striped objects, among the metrics of the shard. Elsewhere what is missing is 0. */
 final class StripeMetrics {
-    private final HostedShard shard;
+    private final ManagedShard shard;
     private final MetricRegistry registry;
     private volatile long missing;
     private volatile long problems;
 
-    StripeMetrics(HostedShard shard) {
+    StripeMetrics(ManagedShard shard) {
         this.shard = shard;
         this.registry = shard.metrics();
         gauge("objects", () -> shard.objects().published().size());
@@ -32,7 +32,7 @@ final class StripeMetrics {
         count("damages", 0);
     }
 
-    static long missing(HostedShard shard) {
+    static long missing(ManagedShard shard) {
         return shard.metrics().getMetrics().get(name(shard, "missing.seats")) instanceof Gauge<?> gauge
                 ? ((Number) gauge.getValue()).longValue()
                 : 0;
@@ -42,7 +42,7 @@ final class StripeMetrics {
         return name(shard, what);
     }
 
-    private static String name(HostedShard shard, String what) {
+    private static String name(ManagedShard shard, String what) {
         return MetricName.of("quorate.stripe." + what)
                 .with("shard", shard.descriptor().shard().value())
                 .toString();

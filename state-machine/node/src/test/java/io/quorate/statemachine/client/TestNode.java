@@ -1,6 +1,6 @@
 package io.quorate.statemachine.client;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminHandler;
@@ -37,7 +37,7 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 /** A gRPC server on a loopback port with the real services over shards of the test. */
 final class TestNode implements ShardDirectory, AutoCloseable {
     private final Peer peer;
-    private final Map<ShardId, HostedShard> shards = new ConcurrentHashMap<>();
+    private final Map<ShardId, ManagedShard> shards = new ConcurrentHashMap<>();
     private final StreamLimits limits;
     private final AdminHandler admin = (operation, json, principal) -> operation.equals("echo")
             ? CompletableFuture.completedFuture(json)
@@ -58,7 +58,7 @@ final class TestNode implements ShardDirectory, AutoCloseable {
         return peer.address();
     }
 
-    TestNode serve(ShardId id, HostedShard shard) {
+    TestNode serve(ShardId id, ManagedShard shard) {
         shards.put(id, shard);
         return this;
     }
@@ -108,18 +108,18 @@ final class TestNode implements ShardDirectory, AutoCloseable {
     }
 
     @Override
-    public Optional<HostedShard> find(ShardId shard) {
+    public Optional<ManagedShard> find(ShardId shard) {
         return Optional.ofNullable(shards.get(shard));
     }
 
     @Override
-    public Collection<HostedShard> all() {
+    public Collection<ManagedShard> all() {
         return List.copyOf(shards.values());
     }
 
     @Override
     public void close() {
         kill();
-        shards.values().forEach(HostedShard::close);
+        shards.values().forEach(ManagedShard::close);
     }
 }

@@ -2,7 +2,7 @@ package io.quorate.statemachine.client;
 
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.host.AppendListener;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.SlotStatus;
@@ -43,7 +43,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A node's view of a {@link SharedLog}; the test decides what it does with requests. Answers from a thread of its own. */
-final class TestShard implements HostedShard, AutoCloseable {
+final class TestShard implements ManagedShard, AutoCloseable {
     final AtomicInteger prefixRecords = new AtomicInteger();
 
     /** What happens to appends. */

@@ -1,7 +1,6 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.net.SenderHeader;
 import io.quorate.statemachine.net.frames.FramePort;
 import io.quorate.statemachine.shard.address.AddressExchange;
@@ -31,7 +30,7 @@ import org.apache.ratis.grpc.server.GrpcServices;
  * Any number of shards in this process, on one port: one Ratis group each, unless its descriptor names another engine.
  */
 @Stable
-public final class RatisShardHost implements ShardDirectory, AutoCloseable {
+public final class RatisShardHost implements AutoCloseable {
     private final FramePort frames;
     private final ShardHost host;
 
@@ -197,14 +196,14 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
         return host.stays(peer);
     }
 
-    @Override
+    /** Returns this node's replica of a shard, if it serves one now. */
     public Optional<HostedShard> find(ShardId shard) {
-        return host.find(shard);
+        return host.find(shard).map(HostedShard.class::cast);
     }
 
-    @Override
+    /** Returns the replicas that this node serves now. */
     public Collection<HostedShard> all() {
-        return host.all();
+        return List.copyOf(host.all());
     }
 
     /** Stops serving, in order: no new appends, those in consensus answered, Ratis closed, whoever still waits is answered. */

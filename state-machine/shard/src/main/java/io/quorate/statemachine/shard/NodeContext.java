@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.batch.WriteLimits;
 import io.quorate.statemachine.shard.health.DiskGuard;
@@ -28,5 +28,5 @@ public record NodeContext(
         ChunkNodes chunks,
         InstantSource wallClock,
         WriteLimits limits,
-        Function<HostedShard, ServingGate> gates,
+        Function<ManagedShard, ServingGate> gates,
         Consumer<UUID> reopen) {}

@@ -2,8 +2,6 @@ package io.quorate.statemachine.host;
 
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.concurrent.DeferredWakeups;
-import io.quorate.statemachine.store.StateDigest;
-import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
@@ -14,8 +12,6 @@ import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReplicatedLog;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.slot.SlotCommand;
-import io.quorate.wal.stripe.StripeCommand;
-import io.quorate.wal.stripe.StripedObjects;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,33 +54,12 @@ public interface HostedShard extends ReplicatedLog {
      */
     CompletableFuture<QueryResult> query(Bytes query, ReadConsistency consistency, Duration timeout);
 
-    /** Fingerprint of the state as it is now; reads all of it. */
-    CompletableFuture<StateDigest> digest();
-
-    /** Asks every member which versions it can apply; members that do not answer are named. */
-    @Internal
-    CompletableFuture<VersionSurvey> surveyVersions();
-
     /**
      * Raises the versions by which entries are applied, on the leader: from the committed entry's LSN on, on every replica.
      *
      * @return {@code Rejected} if a member cannot apply them or does not answer, which the message names
      */
     CompletableFuture<AppendOutcome> raiseVersions(LogVersions wanted, Duration timeout);
-
-    /** The shard as a primary or a standby of others. */
-    @Internal
-    ShardShipping shipping();
-
-    /** Returns the application's side of a replica that has a total order. API: internal. */
-    @Internal
-    default ShardApplication hostedApplication() {
-        throw new UnsupportedOperationException("shard " + descriptor().shard() + " has no total order");
-    }
-
-    /** The shard's replication slots, as this replica knows them. */
-    @Internal
-    List<SlotStatus> slots();
 
     /**
      * Changes a replication slot, on the leader: from the committed entry on, on every replica.
@@ -94,30 +69,11 @@ public interface HostedShard extends ReplicatedLog {
      */
     CompletableFuture<AppendOutcome> changeSlot(SlotCommand command, Duration timeout);
 
-    /** The shard's striped objects, as this replica knows them. */
-    @Internal
-    StripedObjects.Listing objects();
-
-    /**
-     * Changes a striped object, on the leader: from the committed entry on, on every replica.
-     *
-     * @return {@code Committed} with a refusal where the change makes no sense; {@code Rejected} if the log is of a feature level without
-     *     striped objects
-     */
-    @Internal
-    CompletableFuture<AppendOutcome> changeObject(StripeCommand command, Duration timeout);
-
     /** True if no append waits or is in flight here; for a moment, unless nobody appends any more. */
     boolean isIdle();
 
-    /** What this replica measures of itself; names are read by {@link io.quorate.statemachine.metrics.MetricName#parse}. */
+    /** What this replica measures of itself; names are read by {@code MetricName.parse}. */
     MetricRegistry metrics();
-
-    /** Returns the failures that need an operator although this replica serves. */
-    @Internal
-    default RecentFailures recentFailures() {
-        return new RecentFailures();
-    }
 
     /** Makes a checkpoint and lets the consensus log behind it go; completes with the LSN that is durable then. */
     CompletableFuture<Lsn> checkpoint(Duration timeout);

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** The shards that this node serves now. Thread-safe. */
 public interface ShardDirectory {
-    Optional<HostedShard> find(ShardId shard);
+    Optional<ManagedShard> find(ShardId shard);
 
-    Collection<HostedShard> all();
+    Collection<ManagedShard> all();
 }

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.LogProgress;
 
@@ -8,11 +8,11 @@ import io.quorate.wal.engine.LogProgress;
 public final class ReplicaLogs {
     private ReplicaLogs() {}
 
-    public static boolean isClosed(HostedShard replica) {
+    public static boolean isClosed(ManagedShard replica) {
         return ((ShardReplica) replica).group().status() == ConsensusGroup.Status.CLOSED;
     }
 
-    public static LogProgress progress(HostedShard replica) {
+    public static LogProgress progress(ManagedShard replica) {
         return ((ShardReplica) replica).group().progress();
     }
 }

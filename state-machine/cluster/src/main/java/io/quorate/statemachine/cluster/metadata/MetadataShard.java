@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvEntry;
@@ -48,20 +48,20 @@ public final class MetadataShard {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final HostedShard shard;
+    private final ManagedShard shard;
     private final ReadConsistency consistency;
 
-    public MetadataShard(HostedShard shard) {
+    public MetadataShard(ManagedShard shard) {
         this(shard, ReadConsistency.LINEARIZABLE);
     }
 
-    private MetadataShard(HostedShard shard, ReadConsistency consistency) {
+    private MetadataShard(ManagedShard shard, ReadConsistency consistency) {
         this.shard = shard;
         this.consistency = consistency;
     }
 
     /** Returns a view whose reads need no leader, and may be stale. */
-    public static MetadataShard local(HostedShard replica) {
+    public static MetadataShard local(ManagedShard replica) {
         return new MetadataShard(replica, ReadConsistency.EVENTUAL);
     }
 

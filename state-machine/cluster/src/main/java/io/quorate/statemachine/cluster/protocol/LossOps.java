@@ -1,7 +1,7 @@
 package io.quorate.statemachine.cluster.protocol;
 
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
@@ -86,7 +86,7 @@ public final class LossOps {
      *
      * @param primaryLsn the last entry that its primary is known to have
      */
-    public static PossibleLoss ofPromotion(HostedShard standby, long primaryLsn, long nowMillis) {
+    public static PossibleLoss ofPromotion(ManagedShard standby, long primaryLsn, long nowMillis) {
         ShardDescriptor shard = standby.descriptor();
         int timeline = standby.shipping().standing().history().life();
         Lsn applied = standby.status().applied();

@@ -7,7 +7,7 @@ import io.quorate.statemachine.cluster.protocol.LogOps.MarkerStep;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
@@ -46,7 +46,7 @@ public final class ArchiveChecks {
         try {
             ArchiveStore store = archives.apply(request.place());
             // A standby may not have the owner's timeline yet. Its leader checks again after the promotion.
-            Optional<HostedShard> writer = request.writer()
+            Optional<ManagedShard> writer = request.writer()
                     .flatMap(shard -> node.host().flatMap(host -> host.find(shard)))
                     .filter(shard -> !shard.shipping().standing().standby());
             Optional<String> objection =

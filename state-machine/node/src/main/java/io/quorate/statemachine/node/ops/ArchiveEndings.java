@@ -3,7 +3,7 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.statemachine.ship.StandbyShippers;
@@ -30,7 +30,7 @@ public final class ArchiveEndings {
     }
 
     /** On the leader. */
-    static LogOps.Completed complete(HostedShard shard, LogOps.Complete request, StandbyShippers shippers) {
+    static LogOps.Completed complete(ManagedShard shard, LogOps.Complete request, StandbyShippers shippers) {
         VersionOperations.checkLeads(shard);
         return new LogOps.Completed(shippers.archives().complete(shard, waitOf(request.waitMillis())));
     }

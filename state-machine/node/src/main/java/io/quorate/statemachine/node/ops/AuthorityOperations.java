@@ -8,7 +8,7 @@ import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.NodeAuthority;
 import java.util.Optional;
@@ -29,7 +29,7 @@ public final class AuthorityOperations {
             MemberOps.CHANGE_ROSTER.name(),
             RecoveryProtocol.ADOPT.name());
 
-    private record Revision(HostedShard replica, long lsn) {}
+    private record Revision(ManagedShard replica, long lsn) {}
 
     private final LocalNode node;
     private volatile Optional<Revision> published = Optional.empty();
@@ -55,7 +55,7 @@ public final class AuthorityOperations {
                 .ifPresent(metadata -> publish(metadata, host.authority())));
     }
 
-    private void publish(HostedShard replica, NodeAuthority authority) {
+    private void publish(ManagedShard replica, NodeAuthority authority) {
         MetadataShard metadata = MetadataShard.local(replica);
         Optional<Revision> revision = Optional.of(new Revision(replica, metadata.appliedLsn()));
         try {

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
@@ -24,7 +24,7 @@ final class ChangeOperations {
 
     private ChangeOperations() {}
 
-    static LogOps.Changes answer(HostedShard shard, LogOps.Watch request) {
+    static LogOps.Changes answer(ManagedShard shard, LogOps.Watch request) {
         boolean standby = shard.shipping().standing().standby();
         Lsn applied = shard.status().applied();
         boolean continues = ownPosition(shard, request)
@@ -62,13 +62,13 @@ final class ChangeOperations {
     }
 
     /** Returns the numbering of the entries that the leader has applied. */
-    static LogOps.Numbers numbering(HostedShard shard) {
+    static LogOps.Numbers numbering(ManagedShard shard) {
         VersionOperations.checkLeads(shard);
         return new LogOps.Numbers(shard.shipping().numbering().encode());
     }
 
     /** A cluster that is built again under its name gives a restored shard the same group, so positions count in revisions. */
-    private static LogOps.Changes changes(HostedShard shard, LogOps.Slice slice) {
+    private static LogOps.Changes changes(ManagedShard shard, LogOps.Slice slice) {
         Numbering numbering = shard.shipping().numbering();
         List<LogOps.Entry> entries = slice.entries().stream()
                 .map(it -> new LogOps.Entry(
@@ -84,7 +84,7 @@ final class ChangeOperations {
     }
 
     /** Returns the LSN of the request's position; empty if that is of another history. */
-    private static Optional<Lsn> ownPosition(HostedShard shard, LogOps.Watch request) {
+    private static Optional<Lsn> ownPosition(ManagedShard shard, LogOps.Watch request) {
         return request.group().filter(shard.descriptor().groupId()::equals).flatMap(group -> shard.shipping()
                 .numbering()
                 .lsnOf(request.after().value()));
@@ -97,7 +97,7 @@ final class ChangeOperations {
                         + " was created again, restored or recovered since; watch without a position, and read the state again");
     }
 
-    private static void requireOwnPosition(HostedShard shard, LogOps.Watch request, Lsn end) {
+    private static void requireOwnPosition(ManagedShard shard, LogOps.Watch request, Lsn end) {
         if (ownPosition(shard, request).orElseThrow(() -> replaced(request)).compareTo(end) > 0) {
             throw new AdminException(
                     AdminError.POSITION_GONE,
@@ -107,13 +107,13 @@ final class ChangeOperations {
     }
 
     /** Fails unless the request's slot is active. */
-    private static Optional<Lsn> slotPosition(HostedShard shard, LogOps.Watch request) {
+    private static Optional<Lsn> slotPosition(ManagedShard shard, LogOps.Watch request) {
         return request.slot()
                 .map(slot -> new Lsn(OutcomeOperations.requireActive(SlotOperations.list(shard), request.shard(), slot)
                         .confirmed()));
     }
 
-    private static LogOps.Slice effective(HostedShard shard, LogOps.Watch request, LogOps.Slice slice) {
+    private static LogOps.Slice effective(ManagedShard shard, LogOps.Watch request, LogOps.Slice slice) {
         if (slice.entries().isEmpty()) {
             return slice;
         }
@@ -134,7 +134,7 @@ final class ChangeOperations {
     }
 
     /** Waits until this replica has all acknowledged writes, and returns its position. */
-    private static Lsn confirmedEnd(HostedShard shard) {
+    private static Lsn confirmedEnd(ManagedShard shard) {
         ShardId id = shard.descriptor().shard();
         if (shard.shipping().standing().succeeded()) {
             throw new AdminException(

@@ -3,7 +3,7 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
@@ -26,7 +26,7 @@ final class CutOperations {
     private CutOperations() {}
 
     /** A shard that takes no writes applies no messages either, so a failed append is only reported. */
-    static BackupOps.Held hold(HostedShard shard, BackupOps.MessageHold request, Duration timeout) {
+    static BackupOps.Held hold(ManagedShard shard, BackupOps.MessageHold request, Duration timeout) {
         VersionOperations.checkLeads(shard);
         boolean hasMessages = senderOf(shard).isPresent();
         // At a lower level, a replica may be of a release that cannot decode the command.
@@ -45,7 +45,7 @@ final class CutOperations {
     }
 
     static BackupOps.Fixed fix(
-            SnapshotOperations snapshots, HostedShard shard, BackupOps.Fix request, Duration timeout) {
+            SnapshotOperations snapshots, ManagedShard shard, BackupOps.Fix request, Duration timeout) {
         Application application = senderOf(shard)
                 .orElseThrow(() -> new AdminException(
                         AdminError.REFUSED, "the application of shard " + request.shard() + " has no messages"));
@@ -70,7 +70,7 @@ final class CutOperations {
         }
     }
 
-    private static Optional<Application> senderOf(HostedShard shard) {
+    private static Optional<Application> senderOf(ManagedShard shard) {
         return Optional.of(shard.hostedApplication().instance()).filter(MessageSender.class::isInstance);
     }
 }

@@ -7,7 +7,7 @@ import io.quorate.statemachine.cluster.protocol.OutcomeOps;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.replica.outcome.OutcomeDiffersException;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
@@ -58,7 +58,7 @@ record DifferenceOperations(LocalNode node, Supplier<ShardHost> shards) {
 
     private OutcomeOps.Standing look(UUID group) {
         ShardHost host = shards.get();
-        HostedShard replica = host.all().stream()
+        ManagedShard replica = host.all().stream()
                 .filter(shard -> shard.descriptor().groupId().equals(group))
                 .findAny()
                 .orElseThrow(() -> new AdminException(AdminError.BEHIND, "this node does not serve the shard"));
@@ -96,7 +96,7 @@ record DifferenceOperations(LocalNode node, Supplier<ShardHost> shards) {
         return findings;
     }
 
-    private ClusterFinding finding(HostedShard replica, OutcomeDiffersException found) {
+    private ClusterFinding finding(ManagedShard replica, OutcomeDiffersException found) {
         String shard = replica.descriptor().shard().value();
         String self = node.identity().node().value();
         String message = shard + " on " + self + " has halted: " + found.getMessage();

@@ -3,7 +3,7 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.replica.outcome.OutcomeDiffersException;
 import io.quorate.statemachine.shard.lifecycle.DifferingReplicas;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -40,7 +40,7 @@ public final class DisputedOutcomes {
     }
 
     private void check() {
-        for (HostedShard replica : host.served().active()) {
+        for (ManagedShard replica : host.served().active()) {
             new DifferingReplicas(host)
                     .of(replica.descriptor().groupId())
                     .filter(OutcomeDiffersException::isDisputed)

@@ -2,7 +2,7 @@ package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.RecentFailures;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -15,7 +15,7 @@ import java.util.List;
 final class FailureFindings {
     private FailureFindings() {}
 
-    static List<ClusterFinding> of(NodeId node, HostedShard replica, long nowNanos) {
+    static List<ClusterFinding> of(NodeId node, ManagedShard replica, long nowNanos) {
         ShardId shard = replica.descriptor().shard();
         List<ClusterFinding> findings = new ArrayList<>(of(node, shard, replica.recentFailures(), nowNanos));
         if (replica.ordering() == Ordering.TOTAL

@@ -2,8 +2,8 @@ package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.LogFork;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.lineage.core.Successor;
@@ -23,7 +23,7 @@ public final class ForkOperations {
     private ForkOperations() {}
 
     /** Answers {@code {shard}} with {@code common} and {@code doubt?}, on the former primary's leader. */
-    static LogOps.Fork answer(HostedShard shard, StandbyShippers shippers, Optional<LineageKeeper> lineage) {
+    static LogOps.Fork answer(ManagedShard shard, StandbyShippers shippers, Optional<LineageKeeper> lineage) {
         VersionOperations.checkLeads(shard);
         if (hasYielded(shard, lineage)) {
             return new LogOps.Fork(
@@ -48,7 +48,7 @@ public final class ForkOperations {
     }
 
     /** Answers on the former primary's leader. */
-    static LogOps.Held held(HostedShard shard, Lsn last, StandbyShippers shippers, Optional<LineageKeeper> lineage) {
+    static LogOps.Held held(ManagedShard shard, Lsn last, StandbyShippers shippers, Optional<LineageKeeper> lineage) {
         VersionOperations.checkLeads(shard);
         if (last.equals(Lsn.ZERO) && hasYielded(shard, lineage)) {
             boolean proven = lineage.orElseThrow().hasWritableRival(new HostedView(shard));
@@ -67,12 +67,12 @@ public final class ForkOperations {
     }
 
     /** Such a shard saves all that it has, so the other side need not prove that it holds any entry. */
-    private static boolean hasYielded(HostedShard shard, Optional<LineageKeeper> lineage) {
+    private static boolean hasYielded(ManagedShard shard, Optional<LineageKeeper> lineage) {
         return lineage.filter(keeper -> keeper.hasYielded(new HostedView(shard)))
                 .isPresent();
     }
 
-    private static Optional<Successor> successorOf(HostedShard shard, Optional<LineageKeeper> lineage) {
+    private static Optional<Successor> successorOf(ManagedShard shard, Optional<LineageKeeper> lineage) {
         return lineage.flatMap(
                 keeper -> keeper.neighborsOf(new HostedView(shard)).successor());
     }

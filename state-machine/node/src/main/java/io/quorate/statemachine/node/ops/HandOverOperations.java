@@ -3,7 +3,7 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.cluster.protocol.AdminReplies;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.HandOverOps.LogState;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionException;
 final class HandOverOperations {
     private HandOverOperations() {}
 
-    static LogState state(HostedShard shard, Duration timeout) {
+    static LogState state(ManagedShard shard, Duration timeout) {
         VersionOperations.checkLeads(shard);
         try {
             shard.shipping().fencing().catchUp(timeout).join();
@@ -69,7 +69,7 @@ final class HandOverOperations {
                         .filter(inUse -> inUse && !shard.shipping().ownedKeys().isAll()));
     }
 
-    static AdminReplies.Logged demote(HostedShard shard, HandOverOps.Demotion request, Duration timeout) {
+    static AdminReplies.Logged demote(ManagedShard shard, HandOverOps.Demotion request, Duration timeout) {
         DemotionTicket ticket;
         try {
             ticket = DemotionTicket.decode(request.ticket());
@@ -93,13 +93,13 @@ final class HandOverOperations {
                 outcome, request.cancels() ? "the demotion was cancelled" : "the shard became a standby")));
     }
 
-    static HandOverOps.Trims trims(HostedShard shard) {
+    static HandOverOps.Trims trims(ManagedShard shard) {
         return new HandOverOps.Trims(shard.hostedApplication().instance().trimsSinceVersion().stream()
                 .boxed()
                 .findAny());
     }
 
-    static AdminReplies.Logged changeKeys(HostedShard shard, HandOverOps.ChangeKeys request, Duration timeout) {
+    static AdminReplies.Logged changeKeys(ManagedShard shard, HandOverOps.ChangeKeys request, Duration timeout) {
         KeysCommand command;
         try {
             command = KeysCommand.decode(request.command());
@@ -114,7 +114,7 @@ final class HandOverOperations {
         return new AdminReplies.Logged(new Lsn(VersionOperations.committed(outcome, "the shard's keys were changed")));
     }
 
-    static AdminReplies.Logged inherit(HostedShard shard, HandOverOps.Inherit request, Duration timeout) {
+    static AdminReplies.Logged inherit(ManagedShard shard, HandOverOps.Inherit request, Duration timeout) {
         Inheritance inheritance;
         try {
             inheritance = Inheritance.decode(request.inheritance());

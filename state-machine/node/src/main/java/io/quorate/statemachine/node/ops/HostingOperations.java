@@ -9,7 +9,7 @@ import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminRecipient;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
@@ -49,7 +49,7 @@ record HostingOperations(LocalNode node, Function<Optional<PeerId>, ShardHost> h
     private void removeStrayReplica(ShardDescriptor wanted) throws IOException {
         Optional<ShardDescriptor> stray = shards().find(wanted.shard())
                 .filter(replica -> replica.status().applied().equals(Lsn.ZERO))
-                .map(HostedShard::descriptor)
+                .map(ManagedShard::descriptor)
                 .filter(found -> found.groupId().equals(wanted.groupId()))
                 .filter(found -> found.consensus().equals(Consensus.RAFT));
         if (stray.isPresent() && !wanted.consensus().equals(Consensus.RAFT)) {
@@ -132,7 +132,7 @@ record HostingOperations(LocalNode node, Function<Optional<PeerId>, ShardHost> h
     }
 
     /** A replica that is a member by a configuration after its removal has been added again, and its data is needed. */
-    private static boolean isReadmitted(HostedShard replica, long absentAt) {
+    private static boolean isReadmitted(ManagedShard replica, long absentAt) {
         LogStatus status = replica.status();
         return status.appliedIndex() > absentAt
                 && status.peers().stream().anyMatch(peer -> peer.id().equals(status.self()));

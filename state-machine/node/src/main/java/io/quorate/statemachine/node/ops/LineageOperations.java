@@ -3,7 +3,7 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.Lineage;
 import io.quorate.statemachine.lineage.LineageKeeper;
@@ -51,7 +51,7 @@ public final class LineageOperations {
             return AdminOperation.EMPTY;
         });
         operations.serve(SEPARATE, request -> {
-            HostedShard replica = node.host()
+            ManagedShard replica = node.host()
                     .flatMap(host -> host.find(request.shard()))
                     .filter(found -> found.ordering() == Ordering.TOTAL)
                     .orElseThrow(() -> new AdminException(

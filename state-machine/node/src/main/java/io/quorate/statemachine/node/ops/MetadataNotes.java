@@ -6,7 +6,7 @@ import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardDescriptor;
@@ -33,7 +33,7 @@ final class MetadataNotes<T extends Record> {
         this.type = type;
     }
 
-    private static Optional<HostedShard> ledBy(LocalNode node) {
+    private static Optional<ManagedShard> ledBy(LocalNode node) {
         return node.host().flatMap(host -> host.find(MetadataShard.ID)).filter(shard -> shard.status()
                 .leads());
     }
@@ -102,7 +102,7 @@ final class MetadataNotes<T extends Record> {
         return ledBy(node).map(this::allIn).orElse(List.of());
     }
 
-    private List<T> allIn(HostedShard metadata) {
+    private List<T> allIn(ManagedShard metadata) {
         Cached<T> last = cached;
         UUID group = metadata.descriptor().groupId();
         Lsn lsn = metadata.status().applied();

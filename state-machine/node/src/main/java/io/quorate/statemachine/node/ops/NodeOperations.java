@@ -41,7 +41,7 @@ import io.quorate.statemachine.cluster.rpc.AdminRecipient;
 import io.quorate.statemachine.cluster.rpc.AdminSender;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.cluster.status.StatusRequest;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.raft.ApplicationCatalog;
@@ -90,7 +90,7 @@ public final class NodeOperations implements AdminHandler {
     private record Served(AdminOperation<?, ?> operation, BiFunction<JsonNode, Caller, JsonNode> handler) {}
 
     private interface ShardHandler<Q, R> {
-        R apply(HostedShard shard, Q request, Duration timeout);
+        R apply(ManagedShard shard, Q request, Duration timeout);
     }
 
     private final LocalNode node;
@@ -470,15 +470,15 @@ public final class NodeOperations implements AdminHandler {
     }
 
     /** Returns a replica for an operation that needs a total order. */
-    private HostedShard shard(ShardRequest request) {
-        HostedShard shard = replica(request.shard());
+    private ManagedShard shard(ShardRequest request) {
+        ManagedShard shard = replica(request.shard());
         if (shard.ordering() == Ordering.PER_ORIGIN) {
             throw AdminProtocol.needsLeader(shard.descriptor().shard());
         }
         return shard;
     }
 
-    private HostedShard replica(ShardId shard) {
+    private ManagedShard replica(ShardId shard) {
         return shards().find(shard)
                 .orElseThrow(() -> new AdminException("UNKNOWN_SHARD", "no shard '" + shard + "' on this node"));
     }

@@ -3,7 +3,7 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
 import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.service.AdminException;
@@ -33,7 +33,7 @@ final class ObjectOperations {
      * Everything that was committed before is in it; with a name that one alone, if it is published. A
      * standby answers only with {@code orStandby}: it may have been promoted without this replica's knowledge, so no chunk may be removed by its word.
      */
-    static LogOps.Pieces list(HostedShard shard, LogOps.ObjectQuery request, Duration timeout) {
+    static LogOps.Pieces list(ManagedShard shard, LogOps.ObjectQuery request, Duration timeout) {
         checkGroup(shard, request.group());
         try {
             if (!request.orStandby() || !shard.shipping().standing().standby()) {
@@ -57,7 +57,7 @@ final class ObjectOperations {
     }
 
     static Logged change(
-            HostedShard shard, LogOps.ObjectChange request, Duration timeout, Optional<LineageKeeper> lineage) {
+            ManagedShard shard, LogOps.ObjectChange request, Duration timeout, Optional<LineageKeeper> lineage) {
         VersionOperations.checkLeads(shard);
         checkGroup(shard, request.group());
         StripeCommand command = DescriptorJson.parse(() -> StripeCommand.decode(request.command()));
@@ -88,7 +88,7 @@ final class ObjectOperations {
     }
 
     /** A later life of a shard has objects of its own: who still means the earlier one changes nothing. */
-    private static void checkGroup(HostedShard shard, String group) {
+    private static void checkGroup(ManagedShard shard, String group) {
         if (!group.equals(shard.descriptor().groupId().toString())) {
             throw new AdminException(
                     "REFUSED",

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.node.ops;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.wal.log.Bytes;
@@ -16,7 +16,7 @@ import io.quorate.wal.log.WriterId;
 public final class OlderReaders {
     private OlderReaders() {}
 
-    static LogRecord readable(LogRecord record, HostedShard shard) {
+    static LogRecord readable(LogRecord record, ManagedShard shard) {
         Bytes payload = shard.descriptor().application().equals(KvApplication.NAME)
                 ? withoutTtl(record.payload())
                 : record.payload();

@@ -3,7 +3,7 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
@@ -19,13 +19,13 @@ public final class OutcomeOperations {
 
     private OutcomeOperations() {}
 
-    static LogOps.Outcomes answer(HostedShard shard, LogOps.Range request, UnreadSlots unread) {
+    static LogOps.Outcomes answer(ManagedShard shard, LogOps.Range request, UnreadSlots unread) {
         LogOps.Outcomes outcomes = answer(shard, request);
         request.slot().ifPresent(slot -> unread.noteRead(shard, slot, request.last()));
         return outcomes;
     }
 
-    static LogOps.Outcomes answer(HostedShard shard, LogOps.Range request) {
+    static LogOps.Outcomes answer(ManagedShard shard, LogOps.Range request) {
         Lsn first = request.first();
         Lsn last = request.last();
         if (first.compareTo(last) > 0) {

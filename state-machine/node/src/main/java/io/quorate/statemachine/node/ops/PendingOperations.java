@@ -3,7 +3,7 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.cluster.protocol.PendingOps;
 import io.quorate.statemachine.cluster.protocol.PendingOps.Flow;
 import io.quorate.statemachine.cluster.protocol.PendingOps.Sender;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionException;
 final class PendingOperations {
     private PendingOperations() {}
 
-    static Sender count(HostedShard replica, PendingOps.Count request, Duration timeout) {
+    static Sender count(ManagedShard replica, PendingOps.Count request, Duration timeout) {
         boolean standby = replica.shipping().standing().standby();
         Optional<MessageSender.Queue> queue = queueOf(replica, timeout).filter(MessageSender.Queue::isInUse);
         if (queue.isEmpty()) {
@@ -49,7 +49,7 @@ final class PendingOperations {
     }
 
     static PendingOps.Saved save(
-            HostedShard replica, PendingOps.Save request, Duration timeout, NodeId node, Path directory) {
+            ManagedShard replica, PendingOps.Save request, Duration timeout, NodeId node, Path directory) {
         Iterator<MessageSender.Pending> pending = queueOf(replica, timeout)
                 .orElseThrow(
                         () -> new AdminException(AdminError.REFUSED, "shard " + request.shard() + " sends no messages"))
@@ -74,7 +74,7 @@ final class PendingOperations {
         return new PendingOps.Saved(node.value(), file.toString(), count);
     }
 
-    private static Optional<MessageSender.Queue> queueOf(HostedShard replica, Duration timeout) {
+    private static Optional<MessageSender.Queue> queueOf(ManagedShard replica, Duration timeout) {
         return Optional.of(replica.hostedApplication().instance())
                 .filter(MessageSender.class::isInstance)
                 .map(MessageSender.class::cast)

@@ -14,7 +14,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.status.NodeStatus.Lapse;
 import io.quorate.statemachine.cluster.verdict.LateDemotion;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.core.Neighbors;
@@ -169,7 +169,7 @@ public final class ProtectionLapses {
                                                 run("archive", "stop", note.shard())
                                                         .explained(
                                                                 "If that is another cluster, or the shard needs no archive, end it here.")))));
-        for (HostedShard shard : node.host().map(ShardHost::all).orElse(List.of())) {
+        for (ManagedShard shard : node.host().map(ShardHost::all).orElse(List.of())) {
             if (shard.ordering() == Ordering.TOTAL) {
                 List<Lapse> lapses = lapsesOf(shard);
                 lapses.addAll(retentionOf(shard));
@@ -200,7 +200,7 @@ public final class ProtectionLapses {
         return plan.isSplit() ? run("shards", "split", shard) : run("standby", "switchover", shard, "{address}");
     }
 
-    private List<Lapse> retentionOf(HostedShard shard) {
+    private List<Lapse> retentionOf(ManagedShard shard) {
         ShardId id = shard.descriptor().shard();
         List<Lapse> lapses = new ArrayList<>();
         node.host()
@@ -220,7 +220,7 @@ public final class ProtectionLapses {
         return lapses;
     }
 
-    private List<Lapse> lapsesOf(HostedShard shard) {
+    private List<Lapse> lapsesOf(ManagedShard shard) {
         ShardId id = shard.descriptor().shard();
         Standing standing = shard.shipping().standing();
         List<Lapse> lapses = new ArrayList<>();
@@ -264,7 +264,7 @@ public final class ProtectionLapses {
         return lapses;
     }
 
-    private Neighbors neighborsOf(HostedShard shard) {
+    private Neighbors neighborsOf(ManagedShard shard) {
         ShardView view = new HostedView(shard);
         return node.lineage()
                 .map(lineage -> lineage.neighborsOf(view))
@@ -272,7 +272,7 @@ public final class ProtectionLapses {
     }
 
     /** A restore also sends entries to a standby, but no news of a primary. After a restart, only the lineage says that there is one. */
-    private Optional<Lapse> silentPrimary(HostedShard standby) {
+    private Optional<Lapse> silentPrimary(ManagedShard standby) {
         ShardId id = standby.descriptor().shard();
         Optional<Duration> silence = standby.shipping().silence();
         if (standby.shipping().primary().isPresent()) {
@@ -298,7 +298,7 @@ public final class ProtectionLapses {
                         .map(standing -> unpromoted(id, standing)));
     }
 
-    private static Optional<Lapse> demotedLate(HostedShard shard, Standing standing) {
+    private static Optional<Lapse> demotedLate(ManagedShard shard, Standing standing) {
         ShardId id = shard.descriptor().shard();
         return LateDemotion.isPossible(
                         shard.descriptor(), standing, shard.status().versions().featureLevel())
@@ -329,7 +329,7 @@ public final class ProtectionLapses {
                                         .explained("If so, remove it, and then restore it or create it again.")));
     }
 
-    private static Optional<String> problemOf(HostedShard shard, Slot slot) {
+    private static Optional<String> problemOf(ManagedShard shard, Slot slot) {
         Generation generation = shard.descriptor().generation();
         return switch (slot.condition()) {
             case PAUSED -> Optional.of(ReceiverHealth.STOPPED + "its slot is paused");

@@ -7,7 +7,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ExpectedMembers;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -105,7 +105,7 @@ final class ReplicaOperations {
                 .map(replica -> ((MultiMasterReplica) replica).group());
     }
 
-    static Peer putPeer(ShardHost host, HostedShard shard, MemberOps.Put request, Duration timeout) {
+    static Peer putPeer(ShardHost host, ManagedShard shard, MemberOps.Put request, Duration timeout) {
         Peer peer = request.peer();
         if (!request.engine().equals(shard.descriptor().consensus())) {
             throw new AdminException(
@@ -123,7 +123,7 @@ final class ReplicaOperations {
         return peer;
     }
 
-    static MemberOps.Removed removePeer(HostedShard shard, MemberOps.Remove request, Duration timeout) {
+    static MemberOps.Removed removePeer(ManagedShard shard, MemberOps.Remove request, Duration timeout) {
         PeerId peer = request.peer();
         await(
                 "removal",
@@ -133,7 +133,7 @@ final class ReplicaOperations {
         return new MemberOps.Removed(peer);
     }
 
-    static MemberOps.Leader transfer(HostedShard shard, MemberOps.Transfer request, Duration timeout) {
+    static MemberOps.Leader transfer(ManagedShard shard, MemberOps.Transfer request, Duration timeout) {
         await("transfer", shard.membership().transferLeadership(request.target(), timeout));
         return new MemberOps.Leader(request.target());
     }

@@ -7,7 +7,7 @@ import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.core.ShardView;
 import io.quorate.statemachine.lineage.core.SideState;
@@ -47,7 +47,7 @@ final class RestoreMarks {
                 .orElse(List.of());
     }
 
-    private List<ClusterFinding> findingsIn(HostedShard replica) {
+    private List<ClusterFinding> findingsIn(ManagedShard replica) {
         Cached last = cached;
         UUID group = replica.descriptor().groupId();
         Lsn lsn = replica.status().applied();
@@ -86,7 +86,7 @@ final class RestoreMarks {
      * Makes a copy independent that an operator promotes before its restore has opened it. A promotion must not need the metadata's leader, so
      * this goes by the node's own replica of the metadata and by its outbox.
      */
-    static void separateUnopenedCopy(LocalNode node, HostedShard shard) {
+    static void separateUnopenedCopy(LocalNode node, ManagedShard shard) {
         ShardView view = new HostedView(shard);
         node.lineage()
                 .filter(keeper -> shard.descriptor().standby() && view.member().standby())

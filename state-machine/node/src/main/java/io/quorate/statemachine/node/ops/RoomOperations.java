@@ -6,7 +6,7 @@ import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.NodeSpaces;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.health.DiskSpace;
 import io.quorate.statemachine.shard.health.DiskSpace.Need;
@@ -54,7 +54,7 @@ final class RoomOperations {
      * Refuses a new slot whose standby is empty and has no room for a copy of the shard. A standby that does not answer this node's admin
      * calls, such as one behind HTTP, stops the copy by itself. A split has checked its halves already.
      */
-    void requireForStandby(HostedShard primary, SlotCommand command) {
+    void requireForStandby(ManagedShard primary, SlotCommand command) {
         boolean attaches = command.operation() == SlotCommand.Operation.CREATE
                 && !command.target().isEmpty()
                 && !ArchiveTarget.isOne(command.target())

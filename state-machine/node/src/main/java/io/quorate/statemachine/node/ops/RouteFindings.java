@@ -8,7 +8,7 @@ import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Severity;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.Peer;
@@ -47,7 +47,7 @@ final class RouteFindings {
 
     List<ClusterFinding> findings() {
         Optional<ShardHost> host = node.host();
-        List<HostedShard> led = host.stream()
+        List<ManagedShard> led = host.stream()
                 .flatMap(served -> served.all().stream())
                 .filter(RouteFindings::couldClaim)
                 .toList();
@@ -61,7 +61,7 @@ final class RouteFindings {
         return found.stream().map(CompletableFuture::join).toList();
     }
 
-    private static boolean couldClaim(HostedShard shard) {
+    private static boolean couldClaim(ManagedShard shard) {
         return shard.ordering() == Ordering.TOTAL
                 && shard.hostedApplication().namesKeys()
                 && shard.hostedApplication().leads()
@@ -69,7 +69,7 @@ final class RouteFindings {
                         <= shard.status().versions().applyVersion();
     }
 
-    private static Optional<ClusterFinding> of(HostedShard replica, Map<String, Route> routes) {
+    private static Optional<ClusterFinding> of(ManagedShard replica, Map<String, Route> routes) {
         ShardId shard = replica.descriptor().shard();
         if (replica.shipping().ownedKeys().missingRule(shard, routes.values()).isEmpty()) {
             return Optional.empty();
@@ -86,7 +86,7 @@ final class RouteFindings {
      * Leaves out the steps that raise the level if the shard has it. The finding is a notice while a member lacks that level, because a
      * rolling upgrade waits for a healthy status after each node, and nothing can be done about the keys before its end.
      */
-    private static CompletableFuture<ClusterFinding> forLevelOf(HostedShard replica, ClusterFinding usual) {
+    private static CompletableFuture<ClusterFinding> forLevelOf(ManagedShard replica, ClusterFinding usual) {
         List<NextAction> steps = usual.actions();
         if (replica.status().versions().featureLevel() >= VersionSupport.CLAIMS) {
             return CompletableFuture.completedFuture(usual.withActions(List.of(steps.get(steps.size() - 1))));

@@ -6,7 +6,7 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.StandbyProgress;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.lineage.HostedView;
@@ -39,7 +39,7 @@ public final class SlotOperations {
         return calls.onLeader(LogOps.SLOTS, new LogOps.Of(shard)).slots();
     }
 
-    static List<SlotInfo> list(HostedShard shard) {
+    static List<SlotInfo> list(ManagedShard shard) {
         List<SlotInfo> slots = new ArrayList<>();
         for (SlotStatus status : shard.slots()) {
             Slot slot = status.slot();
@@ -59,7 +59,7 @@ public final class SlotOperations {
     }
 
     /** A slot's position does not tell, because a new slot starts at the end of the log. */
-    static LogOps.SlotUse use(HostedShard shard, String slot) {
+    static LogOps.SlotUse use(ManagedShard shard, String slot) {
         VersionOperations.checkLeads(shard);
         try {
             return new LogOps.SlotUse(StandbyShippers.wasConfirmed(shard, slot));
@@ -87,7 +87,7 @@ public final class SlotOperations {
     }
 
     static Logged change(
-            HostedShard shard,
+            ManagedShard shard,
             LogOps.SlotChange request,
             Duration timeout,
             Optional<LineageKeeper> lineage,
@@ -138,7 +138,7 @@ public final class SlotOperations {
     }
 
     /** A watcher confirms the version of a change, which is a revision. */
-    private static Lsn lsnOf(HostedShard shard, Lsn given) {
+    private static Lsn lsnOf(ManagedShard shard, Lsn given) {
         if (!Numbering.isRenumbered(given.value())) {
             return given;
         }
@@ -152,7 +152,7 @@ public final class SlotOperations {
     }
 
     /** The log refuses a repeated creation that names its first entry, even if the slot is exactly as asked. */
-    private static boolean existsAsAsked(HostedShard shard, SlotCommand command) {
+    private static boolean existsAsAsked(ManagedShard shard, SlotCommand command) {
         if (command.operation() != Operation.CREATE || command.lsn().equals(Lsn.ZERO)) {
             return false;
         }

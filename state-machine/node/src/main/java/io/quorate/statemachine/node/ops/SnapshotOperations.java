@@ -5,7 +5,7 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.lineage.ArchiveOrigin;
 import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.LineageKeeper;
@@ -74,7 +74,7 @@ final class SnapshotOperations {
     }
 
     /** Everything that was committed before is in it. Answers {@code {id}}, for the other operations. */
-    LogOps.Snapshot begin(HostedShard shard, Optional<LineageKeeper> lineage, Duration timeout) {
+    LogOps.Snapshot begin(ManagedShard shard, Optional<LineageKeeper> lineage, Duration timeout) {
         VersionOperations.checkLeads(shard);
         ShardId name = shard.descriptor().shard();
         if (shard.shipping().standing().standby()) {
@@ -100,13 +100,13 @@ final class SnapshotOperations {
     }
 
     /** Begins a copy whose pages hold only the state's records. The shard may also be a standby or a gossip shard. */
-    BackupOps.Begun beginBackup(HostedShard shard, boolean smallPages, Duration timeout) {
+    BackupOps.Begun beginBackup(ManagedShard shard, boolean smallPages, Duration timeout) {
         return beginBackup(shard, smallPages, timeout, Optional.empty());
     }
 
     /** @param onFixed sees the state on the copy's thread, which then waits for the first read */
     BackupOps.Begun beginBackup(
-            HostedShard shard, boolean smallPages, Duration timeout, Optional<Consumer<StateSnapshot>> onFixed) {
+            ManagedShard shard, boolean smallPages, Duration timeout, Optional<Consumer<StateSnapshot>> onFixed) {
         if (shard.ordering() == Ordering.TOTAL) {
             VersionOperations.checkLeads(shard);
             try {
@@ -126,7 +126,7 @@ final class SnapshotOperations {
     }
 
     private LogOps.Snapshot start(
-            HostedShard shard,
+            ManagedShard shard,
             int pageBytes,
             BiConsumer<ShippedState, ByteArrayOutputStream> format,
             Optional<Consumer<StateSnapshot>> onFixed) {
@@ -168,7 +168,7 @@ final class SnapshotOperations {
     }
 
     private void copy(
-            HostedShard shard,
+            ManagedShard shard,
             long id,
             int pageBytes,
             BiConsumer<ShippedState, ByteArrayOutputStream> format,
@@ -200,7 +200,7 @@ final class SnapshotOperations {
     }
 
     /** False if nobody takes it. */
-    private boolean hand(HostedShard shard, long id, LogOps.Page page, ThreadOwner threads) {
+    private boolean hand(ManagedShard shard, long id, LogOps.Page page, ThreadOwner threads) {
         long began = System.nanoTime();
         SynchronousQueue<LogOps.Page> reader = pages.get(id);
         try {

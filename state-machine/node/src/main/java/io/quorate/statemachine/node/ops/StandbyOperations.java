@@ -4,7 +4,7 @@ import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Switchover;
 import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
 import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.LineageKeeper;
@@ -34,7 +34,7 @@ final class StandbyOperations {
     private StandbyOperations() {}
 
     static Switchover promote(
-            HostedShard shard, LogOps.Promote request, Duration timeout, Optional<LineageKeeper> lineage) {
+            ManagedShard shard, LogOps.Promote request, Duration timeout, Optional<LineageKeeper> lineage) {
         VersionOperations.checkLeads(shard);
         ShardView view = new HostedView(shard);
         if (request.besides()) {
@@ -81,7 +81,7 @@ final class StandbyOperations {
      * The ban is a record in the shard's own log, so each promotion is either before it or refused. It takes the place of an arbiter's guard,
      * because the arbiter still grants leases if another standby was promoted. A shard below feature level 8 can have none.
      */
-    static AdminOperation.Empty banPromotion(HostedShard shard, Duration timeout) {
+    static AdminOperation.Empty banPromotion(ManagedShard shard, Duration timeout) {
         VersionOperations.checkLeads(shard);
         try {
             shard.shipping().fencing().catchUp(timeout).join();
@@ -112,7 +112,7 @@ final class StandbyOperations {
      * gets the rest. Refused if the successor's log does not go on where this one was, or striped files would be left behind.
      */
     static Switchover demote(
-            HostedShard shard, LogOps.Demote request, Duration timeout, Optional<LineageKeeper> lineage) {
+            ManagedShard shard, LogOps.Demote request, Duration timeout, Optional<LineageKeeper> lineage) {
         VersionOperations.checkLeads(shard);
         checkIsNotMetadata(shard);
         Optional<LogHistory> successor =
@@ -133,7 +133,7 @@ final class StandbyOperations {
         return report(shard, lsn, Optional.empty(), Optional.empty(), warnings);
     }
 
-    static void checkIsNotMetadata(HostedShard shard) {
+    static void checkIsNotMetadata(ManagedShard shard) {
         if (shard.descriptor().shard().equals(ShardId.METADATA)) {
             throw new AdminException(
                     "REFUSED", "shard meta is the cluster's own; as a standby it would stop all administration");
@@ -141,7 +141,7 @@ final class StandbyOperations {
     }
 
     /** The demotion of a standby changes nothing, so an operation that has begun can continue. */
-    static void checkHasTimelines(HostedShard shard) {
+    static void checkHasTimelines(ManagedShard shard) {
         Standing standing = shard.shipping().standing();
         TimelineReserve.objectionToDemotion(standing.history())
                 .filter(why -> !standing.standby())
@@ -152,7 +152,7 @@ final class StandbyOperations {
     }
 
     /** One that is published just behind this look is not lost either: a standby that has files follows nobody, and is not split. */
-    static void checkHasNoFiles(HostedShard shard) {
+    static void checkHasNoFiles(ManagedShard shard) {
         UserFiles.warning(UserFiles.of(shard.objects())).ifPresent(warning -> {
             String then = shard.shipping().standing().standby()
                     ? "; docs/standby.md says how to go on with a standby that has files"
@@ -162,7 +162,7 @@ final class StandbyOperations {
     }
 
     private static Switchover report(
-            HostedShard shard,
+            ManagedShard shard,
             long lsn,
             Optional<Boolean> diverged,
             Optional<PrimaryNews> primary,

@@ -17,7 +17,7 @@ import io.quorate.statemachine.cluster.status.ReportedFinding;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.cluster.status.TransferStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.health.HaltedEntry;
@@ -152,7 +152,7 @@ final class StatusOperation {
         return List.copyOf(addresses);
     }
 
-    private static ReplicaStatus replica(ShardHost host, HostedShard shard, boolean full) {
+    private static ReplicaStatus replica(ShardHost host, ManagedShard shard, boolean full) {
         ShardDescriptor descriptor = shard.descriptor();
         // This is read first, so that everything below is at least as new.
         OptionalLong ready =

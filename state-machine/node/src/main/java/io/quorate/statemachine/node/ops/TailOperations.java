@@ -4,7 +4,7 @@ import static io.quorate.statemachine.node.ops.NodeOperations.await;
 
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.LogEntry;
@@ -25,11 +25,11 @@ public final class TailOperations {
     private TailOperations() {}
 
     /** Returns at most 1 MiB of payloads. */
-    static LogOps.Slice tail(HostedShard shard, LogOps.Tail request) {
+    static LogOps.Slice tail(ManagedShard shard, LogOps.Tail request) {
         return tail(shard, request, SliceLimits.DEFAULT.maxBytes());
     }
 
-    static LogOps.Slice tail(HostedShard shard, LogOps.Tail request, int maxBytes) {
+    static LogOps.Slice tail(ManagedShard shard, LogOps.Tail request, int maxBytes) {
         SliceLimits limits = DescriptorJson.parse(
                 () -> new SliceLimits(request.maxEntries().orElse(SliceLimits.DEFAULT.maxEntries()), maxBytes));
         long wait = Math.max(0, Math.min(MAX_WAIT_MILLIS, request.waitMillis()));
@@ -78,7 +78,7 @@ public final class TailOperations {
     }
 
     /** Asks this replica itself, once it has applied an LSN. */
-    static LogOps.Answer query(HostedShard replica, LogOps.Query request, Duration timeout) {
+    static LogOps.Answer query(ManagedShard replica, LogOps.Query request, Duration timeout) {
         ReadConsistency atLeast = new ReadConsistency.Session(request.atLeastLsn());
         QueryResult result = await("query", replica.query(request.query(), atLeast, timeout));
         return new LogOps.Answer(result.applied(), result.value());

@@ -2,7 +2,7 @@ package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardTimes;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.NodeId;
@@ -24,7 +24,7 @@ final class TimeFindings {
     static List<ClusterFinding> of(LocalNode node) {
         NodeId self = node.identity().node();
         List<ClusterFinding> findings = new ArrayList<>();
-        for (HostedShard replica : node.host().map(ShardHost::all).orElse(List.of())) {
+        for (ManagedShard replica : node.host().map(ShardHost::all).orElse(List.of())) {
             ShardId shard = replica.descriptor().shard();
             replica.recentFailures().times().ifPresent(times -> findings.addAll(of(self, shard, times)));
         }

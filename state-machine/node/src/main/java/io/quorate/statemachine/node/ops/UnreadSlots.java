@@ -1,7 +1,7 @@
 package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
@@ -48,15 +48,15 @@ public final class UnreadSlots {
     private final Map<Key, Probe> probes = new HashMap<>();
 
     /** Notes that a slot's reader has been given the entries up to one. */
-    public void noteRead(HostedShard shard, String slot, Lsn last) {
+    public void noteRead(ManagedShard shard, String slot, Lsn last) {
         read.put(new Key(shard.descriptor().groupId(), slot), last);
     }
 
     /** Returns the findings for the primaries that these replicas lead. */
-    public synchronized List<ClusterFinding> findings(Collection<HostedShard> replicas, long nowMillis) {
+    public synchronized List<ClusterFinding> findings(Collection<ManagedShard> replicas, long nowMillis) {
         List<ClusterFinding> findings = new ArrayList<>();
         Set<Key> present = new HashSet<>();
-        for (HostedShard shard : replicas) {
+        for (ManagedShard shard : replicas) {
             for (Slot slot : readersOf(shard)) {
                 Key key = new Key(shard.descriptor().groupId(), slot.name());
                 present.add(key);
@@ -74,7 +74,7 @@ public final class UnreadSlots {
         return findings;
     }
 
-    private static List<Slot> readersOf(HostedShard shard) {
+    private static List<Slot> readersOf(ManagedShard shard) {
         if (shard.ordering() != Ordering.TOTAL || shard.shipping().standing().standby()) {
             return List.of();
         }
@@ -86,7 +86,7 @@ public final class UnreadSlots {
                 .toList();
     }
 
-    private Optional<Write> firstAfter(HostedShard shard, Key key, Lsn position, long nowMillis) {
+    private Optional<Write> firstAfter(ManagedShard shard, Key key, Lsn position, long nowMillis) {
         Probe probe = probes.get(key);
         Optional<Write> known = Optional.ofNullable(probe)
                 .flatMap(it -> it.first().getNow(Optional.empty()))

@@ -9,7 +9,7 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardVerification;
 import io.quorate.statemachine.replica.LogChain;
 import io.quorate.statemachine.service.AdminError;
@@ -46,7 +46,7 @@ public final class VerifyOperations {
 
     private VerifyOperations() {}
 
-    static LogOps.Verifying answer(ShardHost host, HostedShard replica, LogOps.Verify request) {
+    static LogOps.Verifying answer(ShardHost host, ManagedShard replica, LogOps.Verify request) {
         ReplicaComparisons.Verifying running = host.comparisons()
                 .verify(replica.descriptor().groupId(), request.id())
                 .orElseThrow(() -> new AdminException(AdminError.REFUSED, "the replica is stopped, or holds no data"));
@@ -138,12 +138,12 @@ public final class VerifyOperations {
         }
     }
 
-    static Digest digest(HostedShard replica) {
+    static Digest digest(ManagedShard replica) {
         StateDigest digest = await("digest", replica.digest());
         return new Digest(digest.position().lsn(), digest.position().index(), digest.sha256(), digest.keys());
     }
 
-    static BackupOps.Chain chainOf(LocalNode node, HostedShard replica) {
+    static BackupOps.Chain chainOf(LocalNode node, ManagedShard replica) {
         return new BackupOps.Chain(node.host()
                 .flatMap(host -> host.comparisons().chainOf(replica.descriptor().groupId()))
                 .map(chain -> LogChain.write(new Encoder(), chain).toBytes()));

@@ -5,7 +5,7 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.Upgrade;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Versions;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.status.NeededVersions;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardApplication;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
@@ -34,7 +34,7 @@ public final class VersionOperations {
     private VersionOperations() {}
 
     /** What the members support, what is in force and what could be. */
-    static Versions survey(HostedShard shard) {
+    static Versions survey(ManagedShard shard) {
         VersionSurvey survey = shard.surveyVersions().join();
         return new Versions(survey.agreed(), survey.newest(), survey.support(), survey.silent());
     }
@@ -43,7 +43,7 @@ public final class VersionOperations {
      * Raises the versions on the leader, or only says who stands against it: {@code {shard, featureLevel?, applyVersion?, dryRun?}};
      * what is not given is the newest that all members have and the ceiling allows.
      */
-    static Upgrade raise(HostedShard shard, LogOps.Raise request, Duration timeout, LevelCeiling ceiling) {
+    static Upgrade raise(ManagedShard shard, LogOps.Raise request, Duration timeout, LevelCeiling ceiling) {
         checkLeads(shard);
         VersionSurvey survey = shard.surveyVersions().join();
         LogVersions newest = survey.newest();
@@ -81,7 +81,7 @@ public final class VersionOperations {
     }
 
     /** Returns what a replica reports about the apply versions that are needed; empty for a witness or a gossip replica. */
-    static Optional<NeededVersions> needed(HostedShard shard, LogStatus status) {
+    static Optional<NeededVersions> needed(ManagedShard shard, LogStatus status) {
         if (shard.ordering() != Ordering.TOTAL) {
             return Optional.empty();
         }
@@ -130,7 +130,7 @@ public final class VersionOperations {
     }
 
     /** @throws AdminException {@code NOT_LEADER} if it does not */
-    static void checkLeads(HostedShard shard) {
+    static void checkLeads(ManagedShard shard) {
         if (!shard.status().leads()) {
             throw new AdminException(
                     "NOT_LEADER",

@@ -7,7 +7,7 @@ import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.RosterJson;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.address.AddressExchange;
@@ -40,7 +40,7 @@ public final class AddressRecords {
 
     /** Does nothing unless this node leads the metadata shard, and that or the book has changed. */
     public void poll(ShardHost host) {
-        Optional<HostedShard> leading =
+        Optional<ManagedShard> leading =
                 host.find(MetadataShard.ID).filter(shard -> shard.status().leads());
         if (leading.isPresent()) {
             led = true;

@@ -2,7 +2,7 @@ package io.quorate.statemachine.node.watch;
 
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -95,7 +95,7 @@ public final class MembershipWatch implements AutoCloseable {
 
     /** Reads the registered nodes, but only on the leader and only if the metadata has changed. */
     private void readNodes(ShardHost host) {
-        Optional<HostedShard> metadata =
+        Optional<ManagedShard> metadata =
                 host.find(MetadataShard.ID).filter(shard -> shard.status().leads());
         Optional<Lsn> applied = metadata.map(shard -> shard.status().applied());
         if (applied.equals(nodesReadAt)) {

@@ -2,7 +2,7 @@ package io.quorate.statemachine.node.watch;
 
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.ScrubOps;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ops.LocalNode;
 import io.quorate.statemachine.node.ops.NodeOperations;
 import io.quorate.statemachine.node.ops.NoteKind;
@@ -61,7 +61,7 @@ public final class NoteSources {
         }
     }
 
-    private static Optional<EndedArchive> archiveOf(HostedShard shard) {
+    private static Optional<EndedArchive> archiveOf(ManagedShard shard) {
         return shard.slots().stream()
                 .map(status -> status.slot().target())
                 .filter(ArchiveTarget::isOne)
@@ -114,7 +114,7 @@ public final class NoteSources {
 
     /** Records the suspect keys that this node's gossip replicas have found. */
     public void pollSuspectKeys(ShardHost host) {
-        for (HostedShard shard : host.served().active()) {
+        for (ManagedShard shard : host.served().active()) {
             if (shard instanceof MultiMasterReplica replica) {
                 replica.group()
                         .reportSuspectKeys(cause -> outbox.record(LossOps.ofSuspectKeys(

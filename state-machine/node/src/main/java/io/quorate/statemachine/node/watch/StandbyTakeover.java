@@ -3,7 +3,7 @@ package io.quorate.statemachine.node.watch;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
 import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.LineageKeeper;
@@ -50,9 +50,9 @@ public final class StandbyTakeover implements AutoCloseable {
     private final Duration after;
     private final LongSupplier nanoTime;
     private volatile boolean closed;
-    private volatile Consumer<HostedShard> promoted = shard -> {};
-    private volatile Consumer<HostedShard> askPrimary = shard -> {};
-    private volatile Predicate<HostedShard> mustYield = shard -> false;
+    private volatile Consumer<ManagedShard> promoted = shard -> {};
+    private volatile Consumer<ManagedShard> askPrimary = shard -> {};
+    private volatile Predicate<ManagedShard> mustYield = shard -> false;
     /** Groups that are being promoted, or were in vain a moment ago. */
     private final Set<UUID> tried = ConcurrentHashMap.newKeySet();
 
@@ -94,9 +94,9 @@ public final class StandbyTakeover implements AutoCloseable {
                 LOOK_MILLIS);
     }
 
-    private void look(Collection<HostedShard> shards, LossRecorder losses) {
+    private void look(Collection<ManagedShard> shards, LossRecorder losses) {
         beginLook();
-        for (HostedShard shard : shards) {
+        for (ManagedShard shard : shards) {
             if (closed || shard.ordering() == Ordering.PER_ORIGIN) {
                 continue;
             }
@@ -144,7 +144,7 @@ public final class StandbyTakeover implements AutoCloseable {
         return pauses.stream().anyMatch(pause -> pause.surrounds(beginNanos));
     }
 
-    private void promote(HostedShard shard, Duration silence, LossRecorder losses) {
+    private void promote(ManagedShard shard, Duration silence, LossRecorder losses) {
         Optional<PrimaryNews> primary = shard.shipping().primary();
         Runnable again = () -> CompletableFuture.delayedExecutor(AGAIN_SECONDS, TimeUnit.SECONDS)
                 .execute(() -> tried.remove(shard.descriptor().groupId()));

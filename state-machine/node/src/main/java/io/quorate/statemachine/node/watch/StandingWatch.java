@@ -7,7 +7,7 @@ import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
@@ -68,7 +68,7 @@ public final class StandingWatch {
     /** Finds a copy, and a removal by nodes whose release spreads no facts. */
     private Optional<String> askIfAlone(ClusterId cluster, ShardHost host, Set<PeerId> lost) {
         Set<Peer> idle = host.served().idleMembers();
-        Collection<HostedShard> active = host.served().active();
+        Collection<ManagedShard> active = host.served().active();
         if (idle.isEmpty() && active.isEmpty()
                 || idle.stream().anyMatch(peer -> !peer.id().equals(self))
                 || active.stream().anyMatch(shard -> hearsOfALeader(shard.status()))) {
@@ -89,9 +89,9 @@ public final class StandingWatch {
         return dismissal;
     }
 
-    private List<String> neighbours(Collection<HostedShard> shards) {
+    private List<String> neighbours(Collection<ManagedShard> shards) {
         Set<String> neighbours = new TreeSet<>();
-        for (HostedShard shard : shards) {
+        for (ManagedShard shard : shards) {
             shard.descriptor().peers().forEach(peer -> neighbours.add(peer.address()));
             shard.status().peers().forEach(peer -> neighbours.add(peer.address()));
         }

@@ -68,7 +68,7 @@ class NodeRegistryTest {
             admin.init(1);
         }
         metadata = new MetadataShard(
-                node.host().orElseThrow().find(MetadataShard.ID).orElseThrow());
+                node.host().orElseThrow().shards().find(MetadataShard.ID).orElseThrow());
         registry = new NodeRegistry(metadata);
         register(GUEST, ADDRESS);
     }

@@ -67,7 +67,7 @@ class SkipReconcilerTest {
                     PATIENCE);
             assertThat(states(node, record)).containsExactly(SkipMark.State.HELD);
             MetadataShard metadata = new MetadataShard(
-                    node.host().orElseThrow().find(MetadataShard.ID).orElseThrow());
+                    node.host().orElseThrow().shards().find(MetadataShard.ID).orElseThrow());
             long[] now = {0};
             SkipReconciler reconciler = new SkipReconciler(client, QUESTION, () -> now[0]);
 

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.replica.outcome.OutcomeCheck;
 import io.quorate.statemachine.shard.apply.Confirmations;
 import io.quorate.statemachine.shard.apply.StatePins;
@@ -35,7 +35,7 @@ final class ComparedReplica {
     /** This is longer than two rounds of {@link OutcomeExchange}. It passes only if the leader runs an earlier release, or is gone. */
     private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(5);
 
-    final HostedShard shard;
+    final ManagedShard shard;
     final UUID group;
     final ReplicaHealth health;
     final StatePins pins;
@@ -69,7 +69,7 @@ final class ComparedReplica {
     private volatile Optional<ReplicaProblem> logWarning = Optional.empty();
 
     ComparedReplica(
-            HostedShard shard,
+            ManagedShard shard,
             ReplicaHealth health,
             StatePins pins,
             Optional<MultiMasterGroup> multiMaster,

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.compare;
 
 import io.quorate.statemachine.app.Inspectable;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.host.ShardVerification;
 import io.quorate.statemachine.replica.LogChain;
@@ -83,7 +83,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
             PeerId self,
             Path directory,
             ShardDirectory shards,
-            Function<Object, Set<HostedShard>> changed,
+            Function<Object, Set<ManagedShard>> changed,
             AddressBook addresses,
             DiskGuard disk,
             Executor background,
@@ -217,7 +217,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     }
 
     /** Takes charge of a replica with a leader, before its state is opened. */
-    public synchronized void attach(HostedShard shard, ReplicaDriver driver, ConsensusGroup group) {
+    public synchronized void attach(ManagedShard shard, ReplicaDriver driver, ConsensusGroup group) {
         if (!driver.state().isWitness()) {
             ComparedReplica replica =
                     new ComparedReplica(shard, driver.health(), driver.state().pins(), Optional.empty(), host, periods);

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.shard.lifecycle.ReplicaState.Event;
 import io.quorate.statemachine.shard.lifecycle.ServedReplicas.Served;
 import io.quorate.topology.Peer;
@@ -45,7 +45,7 @@ final class ActiveReplicas {
     private final Map<Peer, Integer> idleMembers = new HashMap<>();
 
     /** For each reader of changes, the replicas that have become idle or were removed since its last call. */
-    private final Map<Object, Set<HostedShard>> unread = new WeakHashMap<>();
+    private final Map<Object, Set<ManagedShard>> unread = new WeakHashMap<>();
 
     /** @param states applies an event to a group without blocking, and returns false if its state does not allow that */
     ActiveReplicas(BiPredicate<UUID, Event> states) {
@@ -64,7 +64,7 @@ final class ActiveReplicas {
         noteChange(replica.shard());
     }
 
-    synchronized void noteChange(HostedShard replica) {
+    synchronized void noteChange(ManagedShard replica) {
         unread.values().forEach(changes -> changes.add(replica));
     }
 
@@ -101,9 +101,9 @@ final class ActiveReplicas {
     }
 
     /** As {@link ServedReplicas#changed}. */
-    synchronized Set<HostedShard> changed(Object reader) {
-        Optional<Set<HostedShard>> since = Optional.ofNullable(unread.put(reader, new HashSet<>()));
-        Set<HostedShard> changed = since.orElseGet(HashSet::new);
+    synchronized Set<ManagedShard> changed(Object reader) {
+        Optional<Set<ManagedShard>> since = Optional.ofNullable(unread.put(reader, new HashSet<>()));
+        Set<ManagedShard> changed = since.orElseGet(HashSet::new);
         active.forEach(replica -> changed.add(replica.shard()));
         (since.isPresent() ? polled : idle.keySet()).forEach(replica -> changed.add(replica.shard()));
         return changed;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.rocksdb.IdleStores;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.NodeExecutors;
@@ -34,7 +34,7 @@ record HostResources(
         return settings.self();
     }
 
-    NodeContext nodeContext(Function<HostedShard, ServingGate> gates, Consumer<UUID> reopen) {
+    NodeContext nodeContext(Function<ManagedShard, ServingGate> gates, Consumer<UUID> reopen) {
         return new NodeContext(
                 self(),
                 peers,

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
@@ -79,7 +79,7 @@ public final class HostSpace {
 
     /** Returns what a new member would receive from this replica: its newest checkpoint and the entries after it. */
     public long copyBytes(ShardId shard) {
-        HostedShard hosted = served.replica(shard).orElse(null);
+        ManagedShard hosted = served.replica(shard).orElse(null);
         if (hosted instanceof MultiMasterReplica replica) {
             Path checkpoints = directory.checkpoints(replica.descriptor().groupId());
             return new CheckpointStorage(checkpoints).newestBytes() + replica.bytesSinceCheckpoint();
@@ -163,7 +163,7 @@ public final class HostSpace {
         served.multiMaster().forEach(replica -> replica.upkeep().releaseSparedCheckpoints());
     }
 
-    private void release(HostedShard replica, CheckpointSchedule schedule, long neededBytes) {
+    private void release(ManagedShard replica, CheckpointSchedule schedule, long neededBytes) {
         if (early.isDone() && neededBytes < disk.workingBytes() && schedule.beginsEarly(System.nanoTime())) {
             early = checkpoint(replica, schedule);
         }
@@ -171,7 +171,7 @@ public final class HostSpace {
 
     /** Makes a checkpoint that is due. After many deletions, it waits for a compaction unless its log is long or the disk is full. */
     void compactAndCheckpoint(
-            HostedShard replica, CheckpointSchedule schedule, StoreUpkeep store, LongSupplier pendingBytes) {
+            ManagedShard replica, CheckpointSchedule schedule, StoreUpkeep store, LongSupplier pendingBytes) {
         CompletableFuture<Void> wait = store.compactAfterDeletions(
                 executors.background(), executors.compactions(), () -> disk.receivableBytes() / 2);
         postponed.put(wait, () -> disk.isFull() || schedule.isUrgent(pendingBytes.getAsLong()));
@@ -181,12 +181,12 @@ public final class HostSpace {
         }));
     }
 
-    CompletableFuture<Lsn> checkpoint(HostedShard replica, CheckpointSchedule schedule) {
+    CompletableFuture<Lsn> checkpoint(ManagedShard replica, CheckpointSchedule schedule) {
         return report(replica, schedule, replica.checkpoint(ShardCheckpoints.PATIENCE));
     }
 
     private CompletableFuture<Lsn> report(
-            HostedShard replica, CheckpointSchedule schedule, CompletableFuture<Lsn> checkpoint) {
+            ManagedShard replica, CheckpointSchedule schedule, CompletableFuture<Lsn> checkpoint) {
         return checkpoint.whenComplete((lsn, failure) -> {
             ShardId shard = replica.descriptor().shard();
             if (failure != null && served.replica(shard).equals(Optional.of(replica)) && !isClosed(replica)) {
@@ -196,7 +196,7 @@ public final class HostSpace {
         });
     }
 
-    private static boolean isClosed(HostedShard replica) {
+    private static boolean isClosed(ManagedShard replica) {
         return replica.status().problemKind().equals(Optional.of(ReplicaProblem.Kind.CLOSED));
     }
 

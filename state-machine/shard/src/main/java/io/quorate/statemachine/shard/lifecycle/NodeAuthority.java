@@ -4,7 +4,7 @@ import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.authority.LocalReplica;
 import io.quorate.statemachine.authority.Ruling;
 import io.quorate.statemachine.authority.ShardFact;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.shard.ServingGate;
 import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.address.FactExchange;
@@ -47,7 +47,7 @@ public final class NodeAuthority {
     private final FactStore store;
     private final FactExchange exchange;
     private final StaleReplicas stale;
-    private volatile Function<HostedShard, Optional<String>> restriction = replica -> Optional.empty();
+    private volatile Function<ManagedShard, Optional<String>> restriction = replica -> Optional.empty();
 
     NodeAuthority(
             HostResources host,
@@ -117,18 +117,18 @@ public final class NodeAuthority {
 
     /** Sets a replica aside if it has formed a second group, so that its log is neither deleted nor continued. */
     void setAsideIfRival(ShardId shard) throws IOException {
-        Optional<HostedShard> rival =
+        Optional<ManagedShard> rival =
                 lives.served().replica(shard).filter(replica -> rule(replica) == Ruling.WAIT_AS_RIVAL);
         if (rival.isPresent()) {
             lives.setAside(rival.get().descriptor(), "it formed a second group after its removal from the shard");
         }
     }
 
-    public Ruling rule(HostedShard replica) {
+    public Ruling rule(ManagedShard replica) {
         return Ruling.of(viewOf(replica), facts());
     }
 
-    private LocalReplica viewOf(HostedShard replica) {
+    private LocalReplica viewOf(ManagedShard replica) {
         Set<PeerId> voters = new HashSet<>();
         boolean hasLeader = false;
         Optional<ShardFact.Tenure> origin = Optional.empty();
@@ -155,7 +155,7 @@ public final class NodeAuthority {
     }
 
     /** Returns a replica's gate. Once the replica runs and may serve, it is judged again only when the facts change. */
-    ServingGate gateOf(HostedShard replica) {
+    ServingGate gateOf(ManagedShard replica) {
         AtomicReference<ClusterFacts> cleared = new AtomicReference<>();
         return () -> {
             if (!exchange.isInformed()) {
@@ -178,8 +178,8 @@ public final class NodeAuthority {
     }
 
     /** Adds a reason for which a replica must not serve. It is asked before every read and write, so it must be quick. */
-    public synchronized void restrict(Function<HostedShard, Optional<String>> refusal) {
-        Function<HostedShard, Optional<String>> earlier = restriction;
+    public synchronized void restrict(Function<ManagedShard, Optional<String>> refusal) {
+        Function<ManagedShard, Optional<String>> earlier = restriction;
         restriction = replica -> {
             Optional<String> first = earlier.apply(replica);
             return first.isPresent() ? first : refusal.apply(replica);
@@ -212,7 +212,7 @@ public final class NodeAuthority {
     /** Returns what keeps the cluster from being healthy, in words for an operator. */
     public List<String> problems() {
         List<String> problems = new ArrayList<>();
-        for (HostedShard replica : lives.served().replicas()) {
+        for (ManagedShard replica : lives.served().replicas()) {
             Ruling ruling = rule(replica);
             if (StaleReplicas.mustGo(ruling) || ruling == Ruling.WAIT_AS_RIVAL || ruling == Ruling.WAIT_FOR_RECOVERY) {
                 problems.add(ruling.describe(replica.descriptor(), self.node())

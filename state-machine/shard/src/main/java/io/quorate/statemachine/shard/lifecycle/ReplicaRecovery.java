@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.replica.EntryJournal;
 import io.quorate.statemachine.replica.HeldWrites;
@@ -163,7 +163,7 @@ public final class ReplicaRecovery {
     public List<SurvivingReplica> replicas() throws IOException {
         List<SurvivingReplica> all = new ArrayList<>();
         for (ShardDescriptor shard : lives.table().descriptors()) {
-            HostedShard hosted = lives.served().replica(shard.shard()).orElse(null);
+            ManagedShard hosted = lives.served().replica(shard.shard()).orElse(null);
             if (hosted instanceof MultiMasterReplica replica) {
                 long version =
                         replica.group().roster().map(ReplicaRoster::version).orElse(0L);
@@ -191,7 +191,7 @@ public final class ReplicaRecovery {
     }
 
     private static SurvivingReplica describe(
-            HostedShard replica, Optional<VoterSets<PeerId>> voters, LogExtent log, List<String> slots) {
+            ManagedShard replica, Optional<VoterSets<PeerId>> voters, LogExtent log, List<String> slots) {
         LogStatus status = replica.status();
         return new SurvivingReplica(
                 status.self(),

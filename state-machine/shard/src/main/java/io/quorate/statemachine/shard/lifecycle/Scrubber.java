@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.period.Bookmark;
 import io.quorate.topology.ShardDescriptor;
@@ -152,7 +152,7 @@ final class Scrubber {
     }
 
     private void beginDeferred(ShardDescriptor shard) {
-        Optional<HostedShard> replica = lives.served()
+        Optional<ManagedShard> replica = lives.served()
                 .replica(shard.shard())
                 .filter(served -> served.descriptor().groupId().equals(shard.groupId()));
         if (replica.isPresent()) {
@@ -183,14 +183,14 @@ final class Scrubber {
         if (periodic.isEmpty() && !afterStart && isDue()) {
             periodicSinceNanos = System.nanoTime();
             dueNanos = periodicSinceNanos + MIN_REST_NANOS;
-            for (HostedShard replica : lives.served().replicas()) {
+            for (ManagedShard replica : lives.served().replicas()) {
                 begin(replica, shared);
                 periodic.add(replica.descriptor().groupId());
             }
             periodic.removeAll(unread.keySet());
         }
         for (ShardId shard : List.copyOf(requested)) {
-            Optional<HostedShard> replica = lives.served().replica(shard);
+            Optional<ManagedShard> replica = lives.served().replica(shard);
             if (replica.isEmpty() || begin(replica.get(), shared)) {
                 requested.remove(shard);
             }
@@ -203,7 +203,7 @@ final class Scrubber {
      */
     private void restAfterStart() {
         long bytes = 0;
-        for (HostedShard replica : lives.served().replicas()) {
+        for (ManagedShard replica : lives.served().replicas()) {
             bytes += checkpointsOf(replica.descriptor()).newestBytes();
             if (lives.damage().isSuspect(replica.descriptor())) {
                 request(replica.descriptor().shard());
@@ -221,7 +221,7 @@ final class Scrubber {
     }
 
     /** Returns false if a pass over the replica is under way. */
-    private boolean begin(HostedShard replica, Map<String, Optional<String>> shared) {
+    private boolean begin(ManagedShard replica, Map<String, Optional<String>> shared) {
         return underWay.add(replica.descriptor().groupId()) && slow.add(new Pass(replica, Kind.BACKGROUND, shared));
     }
 
@@ -255,7 +255,7 @@ final class Scrubber {
     }
 
     /** Scrubs replicas at full speed, on the caller's thread. */
-    void scrubNow(Collection<HostedShard> replicas, Consumer<String> progress) {
+    void scrubNow(Collection<ManagedShard> replicas, Consumer<String> progress) {
         synchronized (operatorLock) {
             Map<String, Optional<String>> shared = new HashMap<>();
             for (Pass pass : replicas.stream()
@@ -272,7 +272,7 @@ final class Scrubber {
 
     /** One pass over one opening of a replica. */
     private final class Pass {
-        private final HostedShard replica;
+        private final ManagedShard replica;
         private final ShardDescriptor shard;
         private final UUID group;
         private final Kind kind;
@@ -286,7 +286,7 @@ final class Scrubber {
         private boolean skippedLogs;
         private int failures;
 
-        Pass(HostedShard replica, Kind kind, Map<String, Optional<String>> shared) {
+        Pass(ManagedShard replica, Kind kind, Map<String, Optional<String>> shared) {
             this.replica = replica;
             this.shard = replica.descriptor();
             this.group = shard.groupId();

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.EntrySkips;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
@@ -95,9 +95,9 @@ public final class ServedReplicas {
     }
 
     /** Returns the replica of a shard, of whatever kind, in constant time. */
-    Optional<HostedShard> replica(ShardId shard) {
+    Optional<ManagedShard> replica(ShardId shard) {
         return Optional.ofNullable(groupOf.get(shard))
-                .map(group -> find(group).<HostedShard>map(Served::shard).orElseGet(() -> multiMaster.get(group)));
+                .map(group -> find(group).<ManagedShard>map(Served::shard).orElseGet(() -> multiMaster.get(group)));
     }
 
     /** Returns the replica of a group with a leader. */
@@ -129,8 +129,8 @@ public final class ServedReplicas {
     }
 
     /** Returns the replicas of all kinds. */
-    List<HostedShard> replicas() {
-        List<HostedShard> all = new ArrayList<>(multiMaster.values());
+    List<ManagedShard> replicas() {
+        List<ManagedShard> all = new ArrayList<>(multiMaster.values());
         served.values().forEach(hosted -> all.add(hosted.shard()));
         return all;
     }
@@ -191,8 +191,8 @@ public final class ServedReplicas {
     }
 
     /** Returns the replicas that are not idle. Those with a problem, slots, timers, striped objects or a guard never are, nor are standbys. */
-    public Collection<HostedShard> active() {
-        List<HostedShard> active = new ArrayList<>(multiMaster());
+    public Collection<ManagedShard> active() {
+        List<ManagedShard> active = new ArrayList<>(multiMaster());
         activity.active().forEach(hosted -> active.add(hosted.shard()));
         return active;
     }
@@ -208,7 +208,7 @@ public final class ServedReplicas {
     }
 
     /** The same with another source for the members of the active replicas. */
-    public Set<Peer> members(Function<HostedShard, List<Peer>> ofActive) {
+    public Set<Peer> members(Function<ManagedShard, List<Peer>> ofActive) {
         Set<Peer> members = orderedMembers(ofActive::apply);
         multiMaster().forEach(replica -> members.addAll(ofActive.apply(replica)));
         return members;
@@ -218,13 +218,13 @@ public final class ServedReplicas {
      * Returns the replicas that may have changed since this reader's last call, including those that are no longer served. The first call
      * returns all. A reader must keep calling for as long as it is reachable.
      */
-    public Set<HostedShard> changed(Object reader) {
-        Set<HostedShard> changed = activity.changed(reader);
+    public Set<ManagedShard> changed(Object reader) {
+        Set<ManagedShard> changed = activity.changed(reader);
         changed.addAll(multiMaster());
         return changed;
     }
 
-    public boolean serves(HostedShard replica) {
+    public boolean serves(ManagedShard replica) {
         return replica(replica.descriptor().shard()).orElse(null) == replica;
     }
 
@@ -272,7 +272,7 @@ public final class ServedReplicas {
 
     /** Refuses new appends, waits for those in consensus, and lets each replica write a checkpoint when its engine closes it. */
     void beginStop(ReplicaTable table, ThreadOwner threads) {
-        replicas().forEach(HostedShard::close);
+        replicas().forEach(ManagedShard::close);
         ClosingGroups.awaitAnswers(all().stream().map(Served::shard).toList());
         checkpointTimeout.ifPresent(timeout -> {
             long deadline = System.nanoTime() + timeout.toNanos();

@@ -41,12 +41,12 @@ final class ShardCheckpoints {
                 .backgroundLane("a digest", shard.descriptor().shard());
     }
 
-    /** As {@link io.quorate.statemachine.host.HostedShard#digest}. */
+    /** As {@link io.quorate.statemachine.host.ManagedShard#digest}. */
     CompletableFuture<StateDigest> digest() {
         return CompletableFuture.supplyAsync(shard.state().reader()::digest, digests);
     }
 
-    /** As {@link io.quorate.statemachine.host.HostedShard#checkpoint}. */
+    /** As {@link io.quorate.statemachine.host.ManagedShard#checkpoint}. */
     CompletableFuture<Lsn> make(Duration timeout) {
         return shard.group()
                 .prepareCheckpoint()

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.own.StatefulApplication;
 import io.quorate.statemachine.rocksdb.IdleStores;
@@ -390,12 +390,12 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     }
 
     @Override
-    public Optional<HostedShard> find(ShardId shard) {
+    public Optional<ManagedShard> find(ShardId shard) {
         return lives.served().replica(shard);
     }
 
     @Override
-    public Collection<HostedShard> all() {
+    public Collection<ManagedShard> all() {
         return lives.served().replicas();
     }
 

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.replica.HeldWrites;
 import io.quorate.statemachine.replica.LogChain;
 import io.quorate.statemachine.shard.apply.ChainListener;
@@ -540,7 +540,7 @@ final class ShardLives {
      * @param warrant without one, it is set aside for the reason
      */
     synchronized void removeStale(
-            HostedShard replica, BooleanSupplier stillStale, Optional<Warrant> warrant, String reason)
+            ManagedShard replica, BooleanSupplier stillStale, Optional<Warrant> warrant, String reason)
             throws IOException {
         if (!served.serves(replica) || !stillStale.getAsBoolean()) {
             return;
@@ -771,7 +771,7 @@ final class ShardLives {
     }
 
     /** Takes the result of a scrub, unless the replica was opened again or removed while its files were read. */
-    synchronized void scrubbed(HostedShard replica, Optional<String> inLog, Optional<String> inCheckpoint) {
+    synchronized void scrubbed(ManagedShard replica, Optional<String> inLog, Optional<String> inCheckpoint) {
         if (served.serves(replica)) {
             Event finding = inCheckpoint.isPresent()
                     ? Event.FOUND_IN_CHECKPOINT
@@ -782,7 +782,7 @@ final class ShardLives {
     }
 
     /** Takes damage in the checkpoint that a replica runs on. Returns false if it was opened again or removed while that was read. */
-    synchronized boolean foundBeneath(HostedShard replica, String what) {
+    synchronized boolean foundBeneath(ManagedShard replica, String what) {
         boolean current = !stopping && served.serves(replica);
         if (current) {
             foundInStore(replica.descriptor(), what);

@@ -2,7 +2,7 @@ package io.quorate.statemachine.shard.lifecycle;
 
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.host.AppendListener;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.host.RecentFailures;
 import io.quorate.statemachine.host.ShardApplication;
@@ -73,7 +73,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One shard's replica: the write path, the reads and the operator's calls, over one consensus group. Thread-safe. */
-final class ShardReplica implements HostedShard, GroupEvents {
+final class ShardReplica implements ManagedShard, GroupEvents {
     private static final Logger log = LoggerFactory.getLogger(ShardReplica.class);
 
     private final ShardContext context;
@@ -205,7 +205,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public CompletableFuture<AppendOutcome> append(LogRecord record, WriteConcern concern, Duration timeout) {
-        return shared.executors().forCaller(HostedShard.super.append(record, concern, timeout));
+        return shared.executors().forCaller(ManagedShard.super.append(record, concern, timeout));
     }
 
     @Override

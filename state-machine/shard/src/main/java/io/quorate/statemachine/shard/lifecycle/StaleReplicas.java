@@ -3,7 +3,7 @@ package io.quorate.statemachine.shard.lifecycle;
 import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.authority.Ruling;
 import io.quorate.statemachine.concurrent.Completions;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.salvage.Warrant;
 import io.quorate.wal.engine.ReplicaRoster;
@@ -34,8 +34,8 @@ final class StaleReplicas {
     private final ShardLives lives;
     private final Consumer<MultiMasterReplica> onHandedOver;
     private final NodeAuthority authority;
-    private final Set<HostedShard> leaving = ConcurrentHashMap.newKeySet();
-    private final Map<HostedShard, String> failures = new ConcurrentHashMap<>();
+    private final Set<ManagedShard> leaving = ConcurrentHashMap.newKeySet();
+    private final Map<ManagedShard, String> failures = new ConcurrentHashMap<>();
 
     /** Only the caller of {@link #check} uses this and the next field. */
     private ClusterFacts checked = ClusterFacts.NONE;
@@ -63,12 +63,12 @@ final class StaleReplicas {
             return;
         }
         ClusterFacts facts = authority.facts();
-        Collection<HostedShard> replicas =
+        Collection<ManagedShard> replicas =
                 checked == facts ? lives.served().active() : lives.served().replicas();
         checked = facts;
         failures.keySet().removeIf(replica -> !isServed(replica));
         Executor background = host.executors().background();
-        for (HostedShard replica : replicas) {
+        for (ManagedShard replica : replicas) {
             Ruling ruling = authority.rule(replica);
             if (ruling != Ruling.SERVE) {
                 lives.served().wake(replica.descriptor().shard());
@@ -112,7 +112,7 @@ final class StaleReplicas {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    private synchronized void end(HostedShard replica, Ruling ruling, boolean handedOver) {
+    private synchronized void end(ManagedShard replica, Ruling ruling, boolean handedOver) {
         if (closed) {
             return;
         }
@@ -127,11 +127,11 @@ final class StaleReplicas {
         }
     }
 
-    private boolean isServed(HostedShard replica) {
+    private boolean isServed(ManagedShard replica) {
         return lives.served().serves(replica);
     }
 
-    private void failed(HostedShard replica, Throwable cause) {
+    private void failed(ManagedShard replica, Throwable cause) {
         String why = String.valueOf(cause.getMessage());
         if (isServed(replica) && !why.equals(failures.put(replica, why))) {
             log.warn(
@@ -142,7 +142,7 @@ final class StaleReplicas {
         }
     }
 
-    Optional<String> failureOf(HostedShard replica) {
+    Optional<String> failureOf(ManagedShard replica) {
         return Optional.ofNullable(failures.get(replica));
     }
 

@@ -3,7 +3,7 @@ package io.quorate.statemachine.shard.multimaster;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.AppendListener;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.host.RecentFailures;
 import io.quorate.statemachine.host.ShardShipping;
@@ -53,7 +53,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** A replica of a shard without a leader, as the node serves it. It refuses what needs a total order. Thread-safe. */
-public final class MultiMasterReplica implements HostedShard {
+public final class MultiMasterReplica implements ManagedShard {
     private final ShardDescriptor descriptor;
     private final MultiMasterGroup group;
     private final CheckpointedStore store;

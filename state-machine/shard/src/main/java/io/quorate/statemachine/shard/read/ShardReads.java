@@ -64,7 +64,7 @@ public final class ShardReads {
                 shard.descriptor().shard(), state.reader()::query, shard.node().executors());
     }
 
-    /** As {@link io.quorate.statemachine.host.HostedShard#query}. */
+    /** As {@link io.quorate.statemachine.host.ManagedShard#query}. */
     public CompletableFuture<QueryResult> query(Bytes query, ReadConsistency consistency, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         CompletableFuture<QueryResult> answer = new CompletableFuture<>();

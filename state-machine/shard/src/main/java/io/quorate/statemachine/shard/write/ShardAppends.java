@@ -114,7 +114,7 @@ public final class ShardAppends {
         return time;
     }
 
-    /** As {@link io.quorate.statemachine.host.HostedShard#appendAll}. */
+    /** As {@link io.quorate.statemachine.host.ManagedShard#appendAll}. */
     public void appendAll(
             List<LogRecord> records,
             WriteConcern concern,

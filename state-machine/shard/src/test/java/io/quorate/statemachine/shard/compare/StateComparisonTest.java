@@ -6,7 +6,7 @@ import static io.quorate.statemachine.host.ShardVerification.Result.EQUAL;
 import static io.quorate.statemachine.host.ShardVerification.Result.NOT_COMPARED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.host.ShardVerification.Replica;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
@@ -107,9 +107,9 @@ class StateComparisonTest {
                     Optional.empty(),
                     Optional.empty(),
                     0);
-            HostedShard hosted = (HostedShard) Proxy.newProxyInstance(
+            ManagedShard hosted = (ManagedShard) Proxy.newProxyInstance(
                     getClass().getClassLoader(),
-                    new Class<?>[] {HostedShard.class},
+                    new Class<?>[] {ManagedShard.class},
                     (proxy, method, arguments) ->
                             Map.of("status", status, "descriptor", shard).get(method.getName()));
             ReplicaComparisons.Host host = new ReplicaComparisons.Host(
@@ -172,12 +172,12 @@ class StateComparisonTest {
         }
 
         @Override
-        public Optional<HostedShard> find(ShardId name) {
+        public Optional<ManagedShard> find(ShardId name) {
             return Optional.of(replica.shard);
         }
 
         @Override
-        public Collection<HostedShard> all() {
+        public Collection<ManagedShard> all() {
             return List.of(replica.shard);
         }
     }
