@@ -27,7 +27,7 @@
 
   <!-- In the direction of dependency: a module may use those above it, never those below. -->
   <modules>
-    <module>bom</module>
+    <module>config/bom</module>
     <module>topology</module>
     <module>wal</module>
     <module>paxos</module>
@@ -40,13 +40,14 @@
     <module>state-machine/raft</module>
     <module>state-machine/cluster</module>
     <module>state-machine/node</module>
-    <module>procedure</module>
-    <module>backup</module>
-    <module>operations</module>
+    <module>failover/procedure</module>
+    <module>failover/backup</module>
+    <module>failover/operations</module>
     <module>failover</module>
     <module>server</module>
     <module>cli</module>
     <module>bench</module>
+    <module>tests/kit</module>
     <module>tests</module>
   </modules>
 

@@ -8,12 +8,16 @@
     <artifactId>quorate</artifactId>
     <version>${revision}</version>
   </parent>
-  <artifactId>quorate-tests</artifactId>
-  <name>Quorate tests</name>
+  <artifactId>quorate-suites</artifactId>
+  <name>Quorate suites</name>
   <description>Property-test kit, contract suites, in-process clusters, chaos on real processes</description>
 
   <properties>
-    <module.name>io.quorate.tests</module.name>
+    <!-- This module has only tests, so nothing of it is published. -->
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.source.skip>true</maven.source.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- Clusters mostly wait: for elections, deadlines, restarts. -->
     <test.jvms>4</test.jvms>
   </properties>
@@ -85,10 +89,7 @@
   </profiles>
 
   <dependencies>
-    <!-- All that the kit brings to a user's tests. The suites of this project are in src/test. -->
-    <dependency><groupId>io.quorate</groupId><artifactId>quorate-state-machine</artifactId></dependency>
-    <!-- For the extension only. A user's project brings its own JUnit. -->
-    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-tests</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-bench</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-paxos</artifactId><scope>test</scope></dependency>
@@ -131,33 +132,8 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>kit</id>
-            <goals><goal>enforce</goal></goals>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <message>The published kit must bring users neither the command line, nor a logging binding, nor a test framework.</message>
-                  <excludes>
-                    <exclude>io.quorate:quorate-cli:*:*:compile</exclude>
-                    <exclude>io.quorate:quorate-cli:*:*:runtime</exclude>
-                    <exclude>ch.qos.logback:*:*:*:compile</exclude>
-                    <exclude>ch.qos.logback:*:*:*:runtime</exclude>
-                    <exclude>info.picocli:*:*:*:compile</exclude>
-                    <exclude>io.prometheus:*:*:*:compile</exclude>
-                    <exclude>org.hdrhistogram:*:*:*:compile</exclude>
-                    <exclude>org.junit*:*:*:*:compile</exclude>
-                    <exclude>net.jqwik:*:*:*:compile</exclude>
-                    <exclude>org.assertj:*:*:*:compile</exclude>
-                    <exclude>org.awaitility:*:*:*:compile</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><id>default-jar</id><phase>none</phase></execution></executions>
       </plugin>
     </plugins>
   </build>

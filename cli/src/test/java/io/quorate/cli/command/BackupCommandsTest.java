@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("integration")
 class BackupCommandsTest {
-    private static final Path FIXTURE = Path.of("../backup/src/test/backups/version-1");
+    private static final Path FIXTURE = Path.of("../failover/backup/src/test/backups/version-1");
 
     @TempDir
     private Path directory;

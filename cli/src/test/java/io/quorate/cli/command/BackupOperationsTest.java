@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupOperationsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final List<String> SMALL_JVM = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
-    private static final Path BACKUP_OF_0_3 = Path.of("../backup/src/test/backups/version-1");
+    private static final Path BACKUP_OF_0_3 = Path.of("../failover/backup/src/test/backups/version-1");
 
     @TempDir
     private Path directory;

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 /** Maven keeps neither the BOM nor the versions in the manual and the examples in step with the project. */
 class BomTest {
     @Test
-    void itListsEveryModuleOutsideTheProfiles() throws IOException {
+    void itListsEveryPublishedModule() throws IOException {
         List<String> artifacts = new ArrayList<>();
-        for (String module : find("pom.xml", "(?m)^    <module>(.*?)<")) {
+        for (String module : find("pom.xml", "(?m)^    <module>(?!tests<)(.*?)<")) {
             artifacts.addAll(find(module + "/pom.xml", "(?m)^  <artifactId>quorate-(.*?)<"));
         }
-        assertThat(find("bom/pom.xml", "<artifactId>quorate-(.*?)<"))
+        assertThat(find("config/bom/pom.xml", "<artifactId>quorate-(.*?)<"))
                 .isNotEmpty()
                 .containsExactlyInAnyOrderElementsOf(artifacts);
     }
@@ -27,7 +27,7 @@ class BomTest {
     @Test
     void everyJarHasAModuleNameOfItsOwn() throws IOException {
         List<String> names = new ArrayList<>();
-        for (String module : find("pom.xml", "(?m)^    <module>(?!bom)(.*?)<")) {
+        for (String module : find("pom.xml", "(?m)^    <module>(?!config/bom|tests<)(.*?)<")) {
             List<String> name = find(module + "/pom.xml", "<module.name>(.*?)<");
             assertThat(name).as("the module name of %s", module).hasSize(1);
             assertThat(find(module + "/pom.xml", "(<archive combine.self=\"override\")"))

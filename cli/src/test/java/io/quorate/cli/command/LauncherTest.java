@@ -139,7 +139,12 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"state-machine/client/src/main/B.java", "state-machine/raft/pom.xml"})
+    @ValueSource(
+            strings = {
+                "state-machine/client/src/main/B.java",
+                "state-machine/raft/pom.xml",
+                "failover/backup/src/main/B.java"
+            })
     void aChangeInANestedModuleIsBuilt(String file) throws Exception {
         launch("--version");
         Path source = root.resolve(file);

@@ -129,7 +129,7 @@ class ReadmeTest {
     void theCoordinatesAreThoseOfThePoms() throws Exception {
         assertCoordinates(README.blocks("## Write a service", "xml").get(0), "state-machine/node", "state-machine");
         assertCoordinates(README.blocks("## Write a service", "xml").get(0), "state-machine/tables", "tables");
-        assertCoordinates(ManualPage.of("docs/testing.md").blocks("xml").get(0), "tests", "tests");
+        assertCoordinates(ManualPage.of("docs/testing.md").blocks("xml").get(0), "tests/kit", "tests");
     }
 
     private static void assertCoordinates(String coordinates, String module, String name) throws IOException {

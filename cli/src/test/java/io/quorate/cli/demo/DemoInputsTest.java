@@ -81,7 +81,7 @@ class DemoInputsTest {
                 "wal/src/main/java/io/quorate/wal/log/Bytes.java",
                 "state-machine/client/src/main/java/io/quorate/statemachine/app/Application.java",
                 "cli/src/test/java/io/quorate/cli/demo/DemoInputsTest.java",
-                "tests/src/main/java/io/quorate/tests/kit/ApplicationCheck.java")) {
+                "tests/kit/src/main/java/io/quorate/tests/kit/ApplicationCheck.java")) {
             assertThat(stream.contains(Files.readString(root.resolve(file))))
                     .as("all of %s", file)
                     .isTrue();

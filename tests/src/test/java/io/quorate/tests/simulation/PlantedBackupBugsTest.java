@@ -38,8 +38,8 @@ class PlantedBackupBugsTest {
             """)
     void theBugIsCaught(String type, String before, String after, String test, String method, @TempDir Path directory)
             throws IOException, InterruptedException {
-        Patch bug = Patch.ofMain("backup", PACKAGE + type, before, after);
-        assertThat(new PatchedTestRun("backup", PACKAGE + test).failureOf(method, bug, directory))
+        Patch bug = Patch.ofMain("failover/backup", PACKAGE + type, before, after);
+        assertThat(new PatchedTestRun("failover/backup", PACKAGE + test).failureOf(method, bug, directory))
                 .contains("Assertion");
     }
 
@@ -52,8 +52,8 @@ class PlantedBackupBugsTest {
             """)
     void theSimulationCatchesTheBug(String type, String before, String after, String failure, @TempDir Path directory)
             throws IOException, InterruptedException {
-        Patch bug = Patch.ofMain("backup", PACKAGE + type, before, after);
-        assertThat(new PatchedTestRun("backup", PACKAGE + "BackupSimulationTest")
+        Patch bug = Patch.ofMain("failover/backup", PACKAGE + type, before, after);
+        assertThat(new PatchedTestRun("failover/backup", PACKAGE + "BackupSimulationTest")
                         .failureOf("everyBackupThatIsListedAsGoodRestoresAndNoLastCopyExpires", bug, directory))
                 .contains(failure);
     }
@@ -65,8 +65,9 @@ class PlantedBackupBugsTest {
             """)
     void aRunnerThatIsNotFencedIsCaught(String before, String after, String method, @TempDir Path directory)
             throws IOException, InterruptedException {
-        Patch bug = Patch.ofMain("backup", PACKAGE + "BackupProcedure", before, after);
-        assertThat(new PatchedTestRun("backup", PACKAGE + "BackupProcedureTest").failureOf(method, bug, directory))
+        Patch bug = Patch.ofMain("failover/backup", PACKAGE + "BackupProcedure", before, after);
+        assertThat(new PatchedTestRun("failover/backup", PACKAGE + "BackupProcedureTest")
+                        .failureOf(method, bug, directory))
                 .contains("the backups after call");
     }
 }

@@ -58,7 +58,7 @@ class PlantedBankBugsTest {
     }
 
     private static Patch ofBackup(String className, String before, String after) {
-        return Patch.ofMain("backup", "io.quorate.failover.backup." + className, before, after);
+        return Patch.ofMain("failover/backup", "io.quorate.failover.backup." + className, before, after);
     }
 
     private static Patch ofTables(String className, String before, String after) {

@@ -15,10 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PlantedHandOverBugsTest {
     private static final String PACKAGE = "io.quorate.failover.handover.";
     private static final PatchedTestRun SIMULATION =
-            new PatchedTestRun("operations", PACKAGE + "HandOverSimulationTest");
+            new PatchedTestRun("failover/operations", PACKAGE + "HandOverSimulationTest");
 
     private static final PatchedTestRun OPERATIONS =
-            new PatchedTestRun("operations", PACKAGE + "OperationSimulationTest");
+            new PatchedTestRun("failover/operations", PACKAGE + "OperationSimulationTest");
 
     private static final String RANDOM = "theRulesHoldUnderRandomFaults";
     private static final String OVERTAKEN = "theRulesHoldIfAnotherCommandAbortsAtAnyCall";
@@ -80,9 +80,9 @@ class PlantedHandOverBugsTest {
             StandbySwitchover # && hasCommittedOwnPlan() # && false # aNewAttemptDoesNotOverrideAnOperatorsPromotion
             """)
     void aBugThatOnlyARunnerMeetsIsCaught(String className, String before, String after, String test) throws Exception {
-        Patch bug = Patch.ofMain("operations", PACKAGE + className, before, after);
+        Patch bug = Patch.ofMain("failover/operations", PACKAGE + className, before, after);
 
-        assertThat(new PatchedTestRun("operations", PACKAGE + "UnattendedSwitchoverTest")
+        assertThat(new PatchedTestRun("failover/operations", PACKAGE + "UnattendedSwitchoverTest")
                         .failureOf(test, bug, directory))
                 .contains("Assertion");
     }
@@ -103,7 +103,7 @@ class PlantedHandOverBugsTest {
             """)
     void aBugIsCaughtUnderTheRunner(String className, String before, String after, String report) throws Exception {
         Patch bug = Patch.ofMain(
-                className.startsWith("procedure.") ? "procedure" : "operations",
+                className.startsWith("procedure.") ? "failover/procedure" : "failover/operations",
                 "io.quorate.failover." + className,
                 before,
                 after);
@@ -114,12 +114,12 @@ class PlantedHandOverBugsTest {
     @Test
     void aSplitThatIgnoresTheLockOfAMoveIsCaught() throws Exception {
         Patch bug = Patch.ofMain(
-                "procedure",
+                "failover/procedure",
                 "io.quorate.failover.procedure.IntentRules",
                 "other.holds(lock)",
                 "other.locks().contains(lock)");
 
-        assertThat(new PatchedTestRun("operations", PACKAGE + "EvacuationSimulationTest")
+        assertThat(new PatchedTestRun("failover/operations", PACKAGE + "EvacuationSimulationTest")
                         .failureOf(RANDOM, bug, directory))
                 .contains("ONE_RUNNER", "while orders moves");
     }
@@ -127,7 +127,10 @@ class PlantedHandOverBugsTest {
     @Test
     void aSuccessorThatGivesUpAfterALateChangeIsCaught() throws Exception {
         Patch bug = Patch.ofMain(
-                "procedure", "io.quorate.failover.procedure.ProcedureRunner", "mayBeOvertaken(e) &&", "false &&");
+                "failover/procedure",
+                "io.quorate.failover.procedure.ProcedureRunner",
+                "mayBeOvertaken(e) &&",
+                "false &&");
 
         assertThat(OPERATIONS.failureOf(
                         "anOperationFinishesWithoutAnOperatorIfItsLeaderChangesAtAnyCall", bug, directory))
@@ -135,7 +138,7 @@ class PlantedHandOverBugsTest {
     }
 
     private String failureWith(String test, String className, String before, String after) throws Exception {
-        Patch bug = Patch.ofMain("operations", PACKAGE + className, before, after);
+        Patch bug = Patch.ofMain("failover/operations", PACKAGE + className, before, after);
         return SIMULATION.failureOf(test, bug, directory);
     }
 }

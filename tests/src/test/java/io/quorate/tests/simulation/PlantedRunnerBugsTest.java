@@ -24,9 +24,9 @@ class PlantedRunnerBugsTest {
     void theBugIsCaught(String before, String after, String method, @TempDir Path directory)
             throws IOException, InterruptedException {
         String runner = "io.quorate.failover.procedure.ProcedureRunner";
-        Patch bug = Patch.ofMain("procedure", runner, before, after);
+        Patch bug = Patch.ofMain("failover/procedure", runner, before, after);
 
-        assertThat(new PatchedTestRun("procedure", runner + "Test").failureOf(method, bug, directory))
+        assertThat(new PatchedTestRun("failover/procedure", runner + "Test").failureOf(method, bug, directory))
                 .contains("Assertion");
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("chaos")
 class PlantedSiteBugsTest {
     private static final PatchedTestRun SIMULATION =
-            new PatchedTestRun("operations", "io.quorate.failover.handover.SiteSimulationTest");
+            new PatchedTestRun("failover/operations", "io.quorate.failover.handover.SiteSimulationTest");
 
     @TempDir
     private Path directory;
@@ -35,7 +35,7 @@ class PlantedSiteBugsTest {
             statemachine.node.ops.StandbyLapses # promotion.stream()) # Stream.<NextAction>empty()) # THERE_IS_A_WAY_ON
             """)
     void aBugIsCaught(String className, String before, String after, String rule) throws Exception {
-        String module = className.startsWith("failover.") ? "operations" : "state-machine/node";
+        String module = className.startsWith("failover.") ? "failover/operations" : "state-machine/node";
         Patch bug = Patch.ofMain(module, "io.quorate." + className, before, after);
 
         assertThat(SIMULATION.failureOf("theRulesHoldForAnOperatorWhoFollowsTheStatus", bug, directory))

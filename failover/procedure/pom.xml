@@ -7,6 +7,7 @@
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>quorate-procedure</artifactId>
   <name>Quorate procedure</name>

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Reads the place of a schedule of release 0.5, which {@code ProtectionData} wrote. */
 class ReleasedPlaceTest {
-    private static final Path FIXTURE = Path.of("../cli/src/test/compatibility/3566c99a/data.zip");
+    private static final Path FIXTURE = Path.of("../../cli/src/test/compatibility/3566c99a/data.zip");
     private static final ShardId ORDERS = new ShardId("orders");
 
     private ArchiveStore store;

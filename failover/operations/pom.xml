@@ -7,18 +7,19 @@
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>quorate-backup</artifactId>
-  <name>Quorate backup</name>
-  <description>Backups, their schedule, and restores</description>
+  <artifactId>quorate-operations</artifactId>
+  <name>Quorate operations</name>
+  <description>Split, switchover, rejoin, drain, repair, recovery and salvage</description>
 
   <properties>
-    <module.name>io.quorate.backup</module.name>
+    <module.name>io.quorate.operations</module.name>
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.quorate</groupId><artifactId>quorate-procedure</artifactId></dependency>
-    <dependency><groupId>io.quorate</groupId><artifactId>quorate-tables</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-backup</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -8,6 +8,7 @@
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>quorate-bom</artifactId>
