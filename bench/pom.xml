@@ -29,6 +29,13 @@
   </dependencies>
 
   <profiles>
+    <profile>
+      <id>fixtures</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><type>test-jar</type></dependency>
+      </dependencies>
+    </profile>
     <!-- Lists all that the distribution contains, in target/bom.json. -->
     <profile>
       <id>sbom</id>
@@ -142,36 +149,6 @@
 
   <build>
     <plugins>
-      <!-- Test helpers of other modules, as source: a jar of tests would be missing in builds that compile none, as the launcher's. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>test-helpers</id>
-            <phase>process-test-resources</phase>
-            <goals><goal>testCompile</goal></goals>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/../cli/src/test/java</root>
-              </compileSourceRoots>
-              <testIncludes>
-                <include>io/quorate/cli/command/CommandRun.java</include>
-                <include>io/quorate/cli/compatibility/Baselines.java</include>
-                <include>io/quorate/cli/compatibility/Build.java</include>
-                <include>io/quorate/cli/compatibility/CommandReply.java</include>
-                <include>io/quorate/cli/compatibility/DeclaredInterface.java</include>
-                <include>io/quorate/cli/compatibility/ProcessScenario.java</include>
-                <include>io/quorate/cli/compatibility/Recorder.java</include>
-                <include>io/quorate/cli/compatibility/Snapshot.java</include>
-                <include>io/quorate/cli/fixture/*.java</include>
-                <include>io/quorate/cli/manual/ManualPage.java</include>
-              </testIncludes>
-              <testExcludes><exclude>**/*Test.java</exclude></testExcludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- What ./quorate runs: a jar that names its class path, and beside it lib/ with everything on that path. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

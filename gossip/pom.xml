@@ -22,28 +22,13 @@
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <!-- The simulated disk of wal's tests comes as source, because a build that compiles no tests has no test jar. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/src/test/java</root>
-                <root>${project.basedir}/../wal/src/test/java</root>
-              </compileSourceRoots>
-              <testIncludes>
-                <include>io/quorate/gossip/**/*.java</include>
-                <include>io/quorate/wal/io/SimulatedDisk.java</include>
-              </testIncludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
+  <profiles>
+    <profile>
+      <id>fixtures</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.quorate</groupId><artifactId>quorate-wal</artifactId><type>test-jar</type></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

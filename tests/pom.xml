@@ -23,6 +23,13 @@
   </properties>
 
   <profiles>
+    <profile>
+      <id>fixtures</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><type>test-jar</type></dependency>
+      </dependencies>
+    </profile>
     <!-- What disturbs the machine runs alone. -->
     <profile><id>release</id><properties><test.jvms>3</test.jvms></properties></profile>
     <profile><id>chaos</id><properties><test.jvms>1</test.jvms></properties></profile>
@@ -108,28 +115,6 @@
 
   <build>
     <plugins>
-      <!-- The fixture for whole nodes, as source: a jar of tests would be missing in builds that compile none. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>test-helpers</id>
-            <phase>process-test-resources</phase>
-            <goals><goal>testCompile</goal></goals>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/../cli/src/test/java</root>
-              </compileSourceRoots>
-              <testIncludes>
-                <include>io/quorate/cli/command/CommandRun.java</include>
-                <include>io/quorate/cli/fixture/*.java</include>
-              </testIncludes>
-              <testExcludes><exclude>**/*Test.java</exclude></testExcludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -27,10 +27,6 @@
   </dependencies>
 
   <build>
-    <testResources>
-      <testResource><directory>src/test/resources</directory></testResource>
-      <testResource><directory>../client/src/test/resources</directory></testResource>
-    </testResources>
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -38,7 +34,8 @@
         <executions>
           <execution>
             <id>build-info</id>
-            <phase>compile</phase>
+            <!-- The plugin resolves the test jars, which "mvn compile" does not make. -->
+            <phase>process-classes</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
               <executable>sh</executable>
@@ -52,27 +49,17 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Test helpers of other modules, as source: a jar of tests would be missing in builds that compile none, as the launcher's. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>test-helpers</id>
-            <phase>process-test-resources</phase>
-            <goals><goal>testCompile</goal></goals>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/../../wal/src/test/java</root>
-              </compileSourceRoots>
-              <testIncludes>
-                <include>io/quorate/wal/log/Fuzz.java</include>
-                <include>io/quorate/wal/log/Logs.java</include>
-              </testIncludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>fixtures</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.quorate</groupId><artifactId>quorate-wal</artifactId><type>test-jar</type></dependency>
+        <dependency><groupId>io.quorate</groupId><artifactId>quorate-client</artifactId><type>test-jar</type></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -27,34 +27,14 @@
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
 
-  <build>
-    <testResources>
-      <testResource><directory>src/test/resources</directory></testResource>
-      <testResource><directory>../client/src/test/resources</directory></testResource>
-    </testResources>
-    <plugins>
-      <!-- Test helpers of other modules, as source: a jar of tests would be missing in builds that compile none, as the launcher's. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>test-helpers</id>
-            <phase>process-test-resources</phase>
-            <goals><goal>testCompile</goal></goals>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/../client/src/test/java</root>
-                <root>${project.basedir}/../../wal/src/test/java</root>
-              </compileSourceRoots>
-              <testIncludes>
-                <include>io/quorate/statemachine/kv/KvArbitraries.java</include>
-                <include>io/quorate/wal/io/SimulatedDisk.java</include>
-              </testIncludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
+  <profiles>
+    <profile>
+      <id>fixtures</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.quorate</groupId><artifactId>quorate-wal</artifactId><type>test-jar</type></dependency>
+        <dependency><groupId>io.quorate</groupId><artifactId>quorate-client</artifactId><type>test-jar</type></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

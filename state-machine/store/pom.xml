@@ -18,6 +18,13 @@
   </properties>
 
   <profiles>
+    <profile>
+      <id>fixtures</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.quorate</groupId><artifactId>quorate-client</artifactId><type>test-jar</type></dependency>
+      </dependencies>
+    </profile>
     <!-- The oldest and newest supported version of RocksDB and an unsupported one, for RocksDbVersionsTest. -->
     <profile>
       <id>release</id>
@@ -55,11 +62,4 @@
     <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
-
-  <build>
-    <testResources>
-      <testResource><directory>src/test/resources</directory></testResource>
-      <testResource><directory>../client/src/test/resources</directory></testResource>
-    </testResources>
-  </build>
 </project>

@@ -18,6 +18,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
@@ -50,9 +51,17 @@ import java.util.concurrent.ScheduledExecutorService;
 /** The picture of docs/ARCHITECTURE.md, held. */
 @AnalyzeClasses(
         packages = "io.quorate",
-        importOptions = ImportOption.DoNotIncludeTests.class,
+        importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.WithoutFixtures.class},
         cacheMode = CacheMode.PER_CLASS)
 class ArchitectureTest {
+    /** Leaves out the test jars of other modules. */
+    static final class WithoutFixtures implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("-tests.jar");
+        }
+    }
+
     private static final String[] PURE = {
         "io.quorate.topology..",
         "io.quorate.wal.log..",
