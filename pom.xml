@@ -34,8 +34,8 @@
     <module>gossip</module>
     <module>archive-s3</module>
     <module>state-machine/client</module>
-    <module>state-machine/tables</module>
     <module>state-machine/store</module>
+    <module>state-machine/tables</module>
     <module>state-machine/shard</module>
     <module>state-machine/raft</module>
     <module>state-machine/cluster</module>

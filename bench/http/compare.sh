@@ -33,7 +33,7 @@ done
 ((ROUND_TRIP == 0 || TLS)) || fail "ROUND_TRIP needs TLS=1, because a node serves keys beyond loopback only with TLS"
 if ((ROUND_TRIP > 0)) && [[ -z ${COMPARE_APART:-} ]]; then
     "$quorate" --version >/dev/null # A build may need the network.
-    COMPARE_APART=1 exec unshare --net --mount python3 "$here/../src/main/resources/io/quorate/cli/bench/system/distance.py" \
+    COMPARE_APART=1 exec unshare --net --mount python3 "$here/../src/main/resources/io/quorate/bench/system/distance.py" \
         "$ROUND_TRIP" bash "${BASH_SOURCE[0]}" "$@"
 fi
 

@@ -44,7 +44,7 @@
                 <root>${project.basedir}/src/main/java</root>
                 <root>${project.basedir}/../../cli/src/main/java/io/quorate/cli/ledger</root>
               </compileSourceRoots>
-              <includes><include>io/quorate/peers/**/*.java</include><include>LedgerRules.java</include></includes>
+              <includes><include>io/quorate/bench/peers/**/*.java</include><include>LedgerRules.java</include></includes>
             </configuration>
           </execution>
         </executions>

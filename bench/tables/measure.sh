@@ -9,7 +9,7 @@ set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 : "${SIZE_MIB:=1024}" "${ROUNDS:=3}" "${WARMUP:=45}" "${DURATION:=20}" "${PORT:=17000}" "${CLASSES:=$root/bench/target/test-classes}"
 unset QUORATE_SERVER QUORATE_TLS_CA QUORATE_TLS_CERT QUORATE_TLS_KEY
-package=io.quorate.cli.bench.tables
+package=io.quorate.bench.tables
 inlining=(-XX:MaxInlineLevel=3 -XX:FreqInlineSize=70 -XX:InlineSmallCode=700)
 export QUORATE_JAVA_OPTS="-Xmx512m ${inlining[*]}"
 

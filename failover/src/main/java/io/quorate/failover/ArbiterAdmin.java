@@ -4,7 +4,7 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
 import io.quorate.failover.arbiter.ArbiterProtocol;
 import io.quorate.failover.arbiter.core.GuardStage;
-import io.quorate.failover.calls.ArbiterCalls;
+import io.quorate.failover.procedure.calls.ArbiterCalls;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;

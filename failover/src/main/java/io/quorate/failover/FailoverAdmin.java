@@ -1,6 +1,5 @@
 package io.quorate.failover;
 
-import io.quorate.failover.calls.PolicyCalls;
 import io.quorate.failover.execute.FailoverJson;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.plan.FailoverDecision;
@@ -9,6 +8,7 @@ import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
 import io.quorate.failover.procedure.LocalRun;
 import io.quorate.failover.procedure.Memo;
+import io.quorate.failover.procedure.calls.PolicyCalls;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;

@@ -1,11 +1,11 @@
 package io.quorate.failover;
 
 import io.quorate.failover.operations.RebalanceOptions;
+import io.quorate.failover.operations.kinds.Reported;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.Procedure;
 import io.quorate.failover.procedure.ProcedureKind;
 import io.quorate.failover.procedure.Submission;
-import io.quorate.failover.procedure.kinds.Reported;
 import java.util.List;
 
 /** Runs a {@link RebalanceRun}. It takes no lock, because the planner decides each move, and only one runs at a time. */

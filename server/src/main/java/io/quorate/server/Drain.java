@@ -1,6 +1,6 @@
 package io.quorate.server;
 
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Peer;
 import java.time.Duration;
 import java.util.Collection;

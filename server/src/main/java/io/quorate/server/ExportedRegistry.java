@@ -2,7 +2,7 @@ package io.quorate.server;
 
 import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
-import io.quorate.statemachine.metrics.MetricName;
+import io.quorate.statemachine.store.metrics.MetricName;
 
 /** Refuses a name that cannot be exported, which would otherwise make every request for {@code /metrics} fail. */
 final class ExportedRegistry extends MetricRegistry {

@@ -1,7 +1,7 @@
 package io.quorate.server;
 
 import io.quorate.statemachine.cluster.status.LeaderChoice;
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.quorum.VoterSets;

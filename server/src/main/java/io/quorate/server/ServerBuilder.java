@@ -5,7 +5,7 @@ import io.quorate.failover.detector.HealthSettings;
 import io.quorate.server.http.HostNames;
 import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
-import io.quorate.statemachine.net.library.Library;
+import io.quorate.statemachine.client.net.library.Library;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.engine.ContextLoader;

@@ -24,9 +24,9 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.status.LeaderChoice;
-import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.engine.CpuShortage;
@@ -84,10 +84,10 @@ class ArchitectureTest {
         "io.quorate.failover.detector..",
         "io.quorate.failover.plan..",
         "io.quorate.statemachine.app..",
-        "io.quorate.statemachine.authority..",
-        "io.quorate.statemachine.lineage.core..",
-        "io.quorate.statemachine.replica..",
-        "io.quorate.statemachine.wire..",
+        "io.quorate.statemachine.client.authority..",
+        "io.quorate.statemachine.node.lineage.core..",
+        "io.quorate.statemachine.store.replica..",
+        "io.quorate.statemachine.client.wire..",
         "io.quorate.statemachine.client.core..",
         "io.quorate.tables.codec.."
     };
@@ -266,7 +266,9 @@ class ArchitectureTest {
     static final ArchRule theUsersSideShowsNothingOfRatisRocksDbOrGrpc = noClasses()
             .that()
             .resideInAnyPackage(
-                    "io.quorate.statemachine.app..", "io.quorate.statemachine.kv..", "io.quorate.statemachine.logapp..")
+                    "io.quorate.statemachine.app..",
+                    "io.quorate.statemachine.kv..",
+                    "io.quorate.statemachine.client.logapp..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.apache.ratis..", "org.rocksdb..", "io.grpc..");
@@ -277,7 +279,7 @@ class ArchitectureTest {
             .resideInAnyPackage(
                     "io.quorate.statemachine.shard..",
                     "io.quorate.statemachine.cluster..",
-                    "io.quorate.statemachine.ship..")
+                    "io.quorate.statemachine.cluster.ship..")
             .should()
             .dependOnClassesThat(resideInAPackage("org.apache.ratis..")
                     .and(not(resideInAPackage("org.apache.ratis.thirdparty.io.grpc.."))));

@@ -2,10 +2,10 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cli.bench.BenchOptions;
-import io.quorate.cli.bench.BenchSystems;
-import io.quorate.cli.bench.load.OperationKind;
-import io.quorate.cli.command.bench.BenchArguments;
+import io.quorate.bench.BenchOptions;
+import io.quorate.bench.BenchSystems;
+import io.quorate.bench.command.BenchArguments;
+import io.quorate.bench.load.OperationKind;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.wal.log.ReadConsistency;

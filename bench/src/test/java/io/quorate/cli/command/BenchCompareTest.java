@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.cli.bench.peer.PeerServers;
+import io.quorate.bench.peer.PeerServers;
 import io.quorate.cli.command.support.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;

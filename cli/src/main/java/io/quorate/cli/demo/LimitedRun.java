@@ -3,7 +3,7 @@ package io.quorate.cli.demo;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessFailedException;
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.client.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.quorate.cli.local;
 
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.client.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;

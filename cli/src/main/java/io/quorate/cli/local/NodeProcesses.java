@@ -6,7 +6,7 @@ import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.net.StartingPort;
+import io.quorate.statemachine.client.net.StartingPort;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.NodeId;

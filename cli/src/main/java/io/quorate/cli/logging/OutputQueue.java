@@ -1,6 +1,6 @@
 package io.quorate.cli.logging;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.client.concurrent.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

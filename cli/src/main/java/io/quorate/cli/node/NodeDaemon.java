@@ -9,7 +9,9 @@ import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerBuilder;
 import io.quorate.server.support.DaemonSupport;
 import io.quorate.server.tls.TlsMaterial;
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.client.concurrent.DaemonThreads;
+import io.quorate.statemachine.cluster.ship.HttpShipping;
+import io.quorate.statemachine.cluster.ship.ShippingConfig;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
@@ -17,8 +19,6 @@ import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.rocksdb.NativeLibrary;
 import io.quorate.statemachine.shard.period.Periods;
-import io.quorate.statemachine.ship.HttpShipping;
-import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.wal.io.Cleanup;
 import java.io.IOException;
@@ -49,7 +49,7 @@ public final class NodeDaemon implements AutoCloseable {
      * Starts a node. Where it is in no cluster it waits to be told of one.
      *
      * @param applications what its shards may ask for, besides those in the configured jars
-     * @throws io.quorate.statemachine.identity.DataDirectoryException if the data directory is refused
+     * @throws io.quorate.statemachine.store.identity.DataDirectoryException if the data directory is refused
      * @throws IOException if a port is taken or what the directory holds cannot be opened; says which
      */
     public static NodeDaemon start(DaemonConfig config, ApplicationCatalog applications) throws IOException {

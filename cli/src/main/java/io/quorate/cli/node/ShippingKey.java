@@ -1,7 +1,7 @@
 package io.quorate.cli.node;
 
 import io.quorate.cli.setting.SmallFile;
-import io.quorate.statemachine.ship.ShipSeal;
+import io.quorate.statemachine.cluster.ship.ShipSeal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;

@@ -1,9 +1,9 @@
 package io.quorate.cli.node;
 
-import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.node.check.Preflight;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.TlsManagers;
+import io.quorate.statemachine.store.identity.NodeDirectory;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

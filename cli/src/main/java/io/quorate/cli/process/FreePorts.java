@@ -1,6 +1,6 @@
 package io.quorate.cli.process;
 
-import io.quorate.statemachine.net.LoopbackPorts;
+import io.quorate.statemachine.client.net.LoopbackPorts;
 import java.util.List;
 
 /** Ports for node processes. */

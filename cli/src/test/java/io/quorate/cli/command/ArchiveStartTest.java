@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.cluster.ship.ShippingConfig;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.DirectoryArchiveStore;

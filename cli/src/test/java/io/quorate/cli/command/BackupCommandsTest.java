@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.failover.handover.ShardSplit;
+import io.quorate.failover.operations.handover.ShardSplit;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.ArchiveStore;

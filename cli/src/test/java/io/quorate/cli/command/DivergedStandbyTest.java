@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvCommand;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;

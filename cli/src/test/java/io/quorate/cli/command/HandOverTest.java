@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.failover.calls.ArbiterCalls;
-import io.quorate.failover.handover.ShardSplit;
-import io.quorate.failover.handover.StandbySwitchover;
+import io.quorate.failover.operations.handover.ShardSplit;
+import io.quorate.failover.operations.handover.StandbySwitchover;
+import io.quorate.failover.procedure.calls.ArbiterCalls;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;

@@ -8,7 +8,7 @@ import io.quorate.failover.arbiter.core.LeaseTiming;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;

@@ -2,7 +2,7 @@ package io.quorate.cli.command;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.quorate.statemachine.ship.ShipSeal;
+import io.quorate.statemachine.cluster.ship.ShipSeal;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.tls.TestCertificates;
-import io.quorate.statemachine.identity.NodeDirectory;
+import io.quorate.statemachine.store.identity.NodeDirectory;
 import io.quorate.topology.NodeId;
 import java.io.IOException;
 import java.net.InetAddress;

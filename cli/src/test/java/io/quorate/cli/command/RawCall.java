@@ -1,7 +1,7 @@
 package io.quorate.cli.command;
 
-import io.quorate.statemachine.net.QuorateMethods;
-import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.statemachine.client.net.QuorateMethods;
+import io.quorate.statemachine.client.wire.WireMessage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.failover.salvage.ClusterSalvage;
+import io.quorate.failover.operations.salvage.ClusterSalvage;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;

@@ -2,10 +2,10 @@ package io.quorate.cli.command;
 
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.ship.ArchiveRestore;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ShardRestore;
 import io.quorate.statemachine.node.ShardSnapshot;
-import io.quorate.statemachine.ship.ArchiveRestore;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.SnapshotFile;
 import io.quorate.wal.io.BlockFile;

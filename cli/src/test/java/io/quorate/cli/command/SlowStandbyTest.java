@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
-import io.quorate.statemachine.ship.HttpShipping;
+import io.quorate.statemachine.cluster.ship.HttpShipping;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

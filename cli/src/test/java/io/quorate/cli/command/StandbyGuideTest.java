@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.ShardShipping;
+import io.quorate.statemachine.store.hosted.ShardShipping;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.tls.TestCertificates;
-import io.quorate.statemachine.net.StartingPort;
+import io.quorate.statemachine.client.net.StartingPort;
 import io.quorate.wal.engine.ThreadOwner;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.failover.handover.ShardSplit;
-import io.quorate.failover.handover.StandbySwitchover;
+import io.quorate.failover.operations.handover.ShardSplit;
+import io.quorate.failover.operations.handover.StandbySwitchover;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;

@@ -2,10 +2,10 @@ package io.quorate.cli.compatibility;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.quorate.statemachine.authority.ClusterFacts;
-import io.quorate.statemachine.authority.FactsCodec;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.authority.ClusterFacts;
+import io.quorate.statemachine.client.authority.FactsCodec;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;

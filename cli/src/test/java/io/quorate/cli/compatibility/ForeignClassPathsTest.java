@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.process.FreePorts;
 import io.quorate.server.QuorateServer;
-import io.quorate.statemachine.net.library.Library;
+import io.quorate.statemachine.client.net.library.Library;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.QuorateNode;
 import java.io.File;

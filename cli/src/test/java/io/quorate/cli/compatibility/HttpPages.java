@@ -1,6 +1,6 @@
 package io.quorate.cli.compatibility;
 
-import io.quorate.statemachine.ship.ShipSeal;
+import io.quorate.statemachine.cluster.ship.ShipSeal;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.http.ApiCaller.Exchange;
-import io.quorate.failover.handover.ShardSplit;
+import io.quorate.failover.operations.handover.ShardSplit;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.node.ClusterAdmin;

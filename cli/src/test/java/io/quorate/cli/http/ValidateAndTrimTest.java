@@ -9,7 +9,7 @@ import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.client.OrderedWriter;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.log.AppendOutcome;

@@ -9,7 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import io.quorate.cli.process.FreePorts;
-import io.quorate.failover.handover.ShardSplit;
+import io.quorate.failover.operations.handover.ShardSplit;
 import io.quorate.server.QuorateServer;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;

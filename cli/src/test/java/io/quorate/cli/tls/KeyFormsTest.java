@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.tls.TlsMaterial;
+import io.quorate.statemachine.client.tls.FileKeyManager;
 import io.quorate.statemachine.raft.TlsFiles;
-import io.quorate.statemachine.tls.FileKeyManager;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PrivateKey;

@@ -2,10 +2,10 @@ package io.quorate.failover.arbiter;
 
 import io.quorate.failover.arbiter.core.GuardStage;
 import io.quorate.failover.arbiter.core.GuardTerms;
-import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Ordering;
 import java.util.Collection;

@@ -2,12 +2,12 @@ package io.quorate.failover.arbiter;
 
 import io.quorate.failover.arbiter.core.GuardStage;
 import io.quorate.failover.arbiter.core.GuardTerms;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.ShardFencing;
-import io.quorate.statemachine.host.SlotStatus;
+import io.quorate.statemachine.cluster.ship.ArchiveTarget;
+import io.quorate.statemachine.cluster.ship.ShipTarget;
 import io.quorate.statemachine.node.ops.VersionOperations;
-import io.quorate.statemachine.ship.ArchiveTarget;
-import io.quorate.statemachine.ship.ShipTarget;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.ShardFencing;
+import io.quorate.statemachine.store.hosted.SlotStatus;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.ship.FollowedLog.Standing;

@@ -8,7 +8,7 @@ import io.quorate.failover.arbiter.core.PrimaryBeat;
 import io.quorate.failover.arbiter.core.Vote;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.AdminConnector;
-import io.quorate.statemachine.ship.ShipTarget;
+import io.quorate.statemachine.cluster.ship.ShipTarget;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.slot.Slot;
 import java.util.Collections;

@@ -1,14 +1,14 @@
 package io.quorate.failover.execute;
 
-import io.quorate.failover.calls.PolicyCalls;
 import io.quorate.failover.detector.HealthCause;
+import io.quorate.failover.operations.repair.ClusterRepair;
 import io.quorate.failover.plan.ClusterInventory;
 import io.quorate.failover.plan.FailoverAction;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverStatus;
 import io.quorate.failover.plan.PlannerInput;
 import io.quorate.failover.plan.ShardConfiguration;
-import io.quorate.failover.repair.ClusterRepair;
+import io.quorate.failover.procedure.calls.PolicyCalls;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;

@@ -2,11 +2,11 @@ package io.quorate.failover.execute;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.failover.calls.StoredPolicy;
 import io.quorate.failover.plan.FailoverAction.Kind;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverLedger;
 import io.quorate.failover.plan.FailoverPolicy;
+import io.quorate.failover.procedure.calls.StoredPolicy;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;

@@ -2,7 +2,6 @@ package io.quorate.failover.execute;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.failover.calls.StoredPolicy;
 import io.quorate.failover.plan.FailoverAction;
 import io.quorate.failover.plan.FailoverAction.Kind;
 import io.quorate.failover.plan.FailoverDecision;
@@ -16,6 +15,7 @@ import io.quorate.failover.plan.RebalanceForecast;
 import io.quorate.failover.plan.RebalanceOrder;
 import io.quorate.failover.plan.ReplicaMove;
 import io.quorate.failover.plan.ShardConfiguration;
+import io.quorate.failover.procedure.calls.StoredPolicy;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;

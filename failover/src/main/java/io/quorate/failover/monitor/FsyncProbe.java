@@ -2,8 +2,8 @@ package io.quorate.failover.monitor;
 
 import io.quorate.failover.detector.ProbeResult;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
-import io.quorate.statemachine.shard.health.DiskGuard;
-import io.quorate.statemachine.shard.health.OutOfSpace;
+import io.quorate.statemachine.store.health.DiskGuard;
+import io.quorate.statemachine.store.health.OutOfSpace;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.io.Directory;
 import java.io.IOException;

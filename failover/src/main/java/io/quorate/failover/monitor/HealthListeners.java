@@ -2,7 +2,7 @@ package io.quorate.failover.monitor;
 
 import io.quorate.failover.detector.Assessment;
 import io.quorate.failover.detector.HealthEvent;
-import io.quorate.statemachine.transport.PeerEvents;
+import io.quorate.statemachine.shard.transport.PeerEvents;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.failover.calls.StoredPolicy;
 import io.quorate.failover.plan.ClusterInventory;
 import io.quorate.failover.plan.FailoverAction;
 import io.quorate.failover.plan.FailoverAction.Kind;
@@ -12,6 +11,7 @@ import io.quorate.failover.plan.FailoverAction.Purpose;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverLedger;
 import io.quorate.failover.plan.FailoverPolicy;
+import io.quorate.failover.procedure.calls.StoredPolicy;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;

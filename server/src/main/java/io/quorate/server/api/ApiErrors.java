@@ -1,7 +1,7 @@
 package io.quorate.server.api;
 
 import io.quorate.server.http.HttpProblem;
-import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tables.calls.CallException;

@@ -6,7 +6,7 @@ import io.quorate.server.http.HttpReply;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.kv.client.SessionToken;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.route.NodeCommands;

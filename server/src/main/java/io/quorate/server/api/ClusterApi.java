@@ -2,9 +2,9 @@ package io.quorate.server.api;
 
 import io.quorate.failover.backup.PlaceOps;
 import io.quorate.failover.backup.ScheduleOps;
-import io.quorate.failover.calls.PolicyCalls;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.procedure.OperationOps;
+import io.quorate.failover.procedure.calls.PolicyCalls;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;

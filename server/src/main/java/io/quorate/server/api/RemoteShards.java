@@ -1,7 +1,7 @@
 package io.quorate.server.api;
 
 import io.quorate.server.http.HttpProblem;
-import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.quorate.server.api;
 
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.concurrent.Completions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

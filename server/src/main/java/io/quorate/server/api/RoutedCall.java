@@ -5,7 +5,7 @@ import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
 import io.quorate.server.http.HttpRoute;
 import io.quorate.statemachine.access.AccessRole;
-import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;

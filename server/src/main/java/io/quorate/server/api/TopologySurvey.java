@@ -1,6 +1,5 @@
 package io.quorate.server.api;
 
-import io.quorate.failover.calls.PolicyCalls;
 import io.quorate.failover.execute.FailoverJson;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.plan.FailoverDecision;
@@ -8,6 +7,7 @@ import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
 import io.quorate.failover.procedure.OperationOps;
 import io.quorate.failover.procedure.OperationStatus;
+import io.quorate.failover.procedure.calls.PolicyCalls;
 import io.quorate.server.api.ApiViews.TopologyView;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;

@@ -1,10 +1,10 @@
 package io.quorate.server.health;
 
-import io.quorate.statemachine.authority.Ruling;
+import io.quorate.statemachine.client.authority.Ruling;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.ShardDirectory;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.Ordering;

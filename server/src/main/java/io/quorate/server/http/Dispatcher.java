@@ -1,6 +1,6 @@
 package io.quorate.server.http;
 
-import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
-import io.quorate.statemachine.metrics.BucketTimer;
+import io.quorate.statemachine.store.metrics.BucketTimer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

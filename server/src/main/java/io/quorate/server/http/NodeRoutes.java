@@ -5,7 +5,7 @@ import io.quorate.server.health.NodeHealth;
 import io.quorate.server.metrics.MetricsPage;
 import io.quorate.server.ui.TopologyPage;
 import io.quorate.statemachine.access.AccessRole;
-import io.quorate.statemachine.ship.HttpShipping;
+import io.quorate.statemachine.cluster.ship.HttpShipping;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.io.StringWriter;

@@ -1,7 +1,7 @@
 package io.quorate.server.http;
 
 import io.quorate.statemachine.access.AccessRole;
-import io.quorate.statemachine.ship.HttpShipping;
+import io.quorate.statemachine.cluster.ship.HttpShipping;
 import java.util.Map;
 import java.util.Set;
 

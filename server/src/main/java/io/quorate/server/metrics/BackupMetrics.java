@@ -7,7 +7,7 @@ import io.quorate.failover.backup.KeptBackup;
 import io.quorate.failover.backup.ScheduleDetails;
 import io.quorate.failover.backup.ScheduleStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.metrics.MetricName;
+import io.quorate.statemachine.store.metrics.MetricName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

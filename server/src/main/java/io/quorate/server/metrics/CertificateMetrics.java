@@ -2,10 +2,10 @@ package io.quorate.server.metrics;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.quorate.statemachine.metrics.MetricName;
+import io.quorate.statemachine.client.tls.Expiry;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.raft.TlsManagers;
-import io.quorate.statemachine.tls.Expiry;
+import io.quorate.statemachine.store.metrics.MetricName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;

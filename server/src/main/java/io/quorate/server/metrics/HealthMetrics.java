@@ -10,7 +10,7 @@ import io.quorate.failover.detector.HealthReport;
 import io.quorate.failover.detector.NodeAssessment;
 import io.quorate.failover.detector.ReplicaAssessment;
 import io.quorate.failover.detector.ShardAssessment;
-import io.quorate.statemachine.metrics.MetricName;
+import io.quorate.statemachine.store.metrics.MetricName;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Locale;

@@ -2,7 +2,7 @@ package io.quorate.server.metrics;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.quorate.statemachine.metrics.MetricName;
+import io.quorate.statemachine.store.metrics.MetricName;
 import io.quorate.wal.membership.MemberState;
 import io.quorate.wal.membership.MembershipCounter;
 import io.quorate.wal.membership.MembershipService;

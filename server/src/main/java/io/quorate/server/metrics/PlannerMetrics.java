@@ -5,7 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.quorate.failover.plan.FailoverAction;
 import io.quorate.failover.plan.FailoverHold;
 import io.quorate.failover.plan.PlannerActivity;
-import io.quorate.statemachine.metrics.MetricName;
+import io.quorate.statemachine.store.metrics.MetricName;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;

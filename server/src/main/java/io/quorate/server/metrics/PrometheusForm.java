@@ -7,7 +7,7 @@ import com.codahale.metrics.Metric;
 import com.codahale.metrics.Timer;
 import io.prometheus.client.Collector;
 import io.prometheus.client.Collector.Type;
-import io.quorate.statemachine.metrics.BucketTimer;
+import io.quorate.statemachine.store.metrics.BucketTimer;
 import java.util.List;
 
 /**

@@ -4,7 +4,7 @@ import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import io.quorate.server.health.NodeHealth;
 import io.quorate.server.health.ShardHealth;
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.LogStatus;
 import java.util.ArrayList;

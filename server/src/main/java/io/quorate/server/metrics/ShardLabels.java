@@ -1,6 +1,6 @@
 package io.quorate.server.metrics;
 
-import io.quorate.statemachine.metrics.MetricName;
+import io.quorate.statemachine.store.metrics.MetricName;
 import java.util.Map;
 import java.util.TreeMap;
 

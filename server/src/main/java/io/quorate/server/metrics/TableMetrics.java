@@ -3,7 +3,7 @@ package io.quorate.server.metrics;
 import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.GaugeMetricFamily;
 import io.quorate.statemachine.app.Inspectable.Backlog;
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.wal.log.Ordering;
 import java.util.Collection;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.quorate.server.support;
 
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package io.quorate.server.tls;
 
 import io.quorate.server.tls.TlsException.Part;
+import io.quorate.statemachine.client.tls.FileKeyManager;
+import io.quorate.statemachine.client.tls.FileTrustManager;
+import io.quorate.statemachine.client.tls.TlsFileException;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.raft.TlsManagers;
-import io.quorate.statemachine.tls.FileKeyManager;
-import io.quorate.statemachine.tls.FileTrustManager;
-import io.quorate.statemachine.tls.TlsFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;

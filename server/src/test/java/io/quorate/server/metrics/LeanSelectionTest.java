@@ -3,7 +3,7 @@ package io.quorate.server.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.prometheus.client.Collector.MetricFamilySamples.Sample;
-import io.quorate.statemachine.shard.health.ShardMetrics;
+import io.quorate.statemachine.store.health.ShardMetrics;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.RejectReason;
 import java.util.List;

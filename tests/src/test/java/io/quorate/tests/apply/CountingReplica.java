@@ -1,14 +1,14 @@
 package io.quorate.tests.apply;
 
 import io.quorate.statemachine.host.QueryResult;
-import io.quorate.statemachine.replica.EntryJournal;
-import io.quorate.statemachine.replica.EntryVerdicts;
-import io.quorate.statemachine.replica.LogBeginning;
-import io.quorate.statemachine.replica.ReplicaStateMachine;
-import io.quorate.statemachine.replica.StateCopy;
-import io.quorate.statemachine.shard.own.OwnStateStore;
-import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.statemachine.store.StateSnapshot;
+import io.quorate.statemachine.store.own.OwnStateStore;
+import io.quorate.statemachine.store.own.OwnStores;
+import io.quorate.statemachine.store.replica.EntryJournal;
+import io.quorate.statemachine.store.replica.EntryVerdicts;
+import io.quorate.statemachine.store.replica.LogBeginning;
+import io.quorate.statemachine.store.replica.ReplicaStateMachine;
+import io.quorate.statemachine.store.replica.StateCopy;
 import io.quorate.tests.cluster.CountingBuild;
 import io.quorate.tests.kit.MemoryStateStores;
 import io.quorate.topology.ClusterId;

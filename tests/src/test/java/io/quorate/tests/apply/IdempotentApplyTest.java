@@ -3,13 +3,13 @@ package io.quorate.tests.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.kv.KvApplication;
-import io.quorate.statemachine.replica.ReplicaStateMachine;
-import io.quorate.statemachine.replica.StoreEntryApplier;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.statemachine.store.replica.ReplicaStateMachine;
+import io.quorate.statemachine.store.replica.StoreEntryApplier;
 import io.quorate.tests.kit.MemoryStateStores;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.log.AppendOutcome;

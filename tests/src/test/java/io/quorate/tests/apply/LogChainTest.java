@@ -3,11 +3,11 @@ package io.quorate.tests.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.kv.KvApplication;
-import io.quorate.statemachine.replica.LogChain;
-import io.quorate.statemachine.replica.ReplicaStateMachine;
-import io.quorate.statemachine.replica.StoredChain;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.replica.LogChain;
+import io.quorate.statemachine.store.replica.ReplicaStateMachine;
+import io.quorate.statemachine.store.replica.StoredChain;
 import io.quorate.tests.kit.MemoryStateStores;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;

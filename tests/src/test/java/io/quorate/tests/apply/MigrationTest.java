@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.app.MigrationStage;
 import io.quorate.statemachine.app.StateTransaction;
-import io.quorate.statemachine.replica.ApplyFailedException;
-import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.replica.ApplyFailedException;
+import io.quorate.statemachine.store.replica.StoredMigration;
 import io.quorate.tests.kit.Stamps;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;

@@ -6,8 +6,8 @@ import static io.quorate.tests.apply.CountingReplica.storesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.shard.own.OwnStateStore;
-import io.quorate.statemachine.shard.own.UnreadableSaveException;
+import io.quorate.statemachine.store.own.OwnStateStore;
+import io.quorate.statemachine.store.own.UnreadableSaveException;
 import io.quorate.tests.cluster.CountingBuild;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.LogRecord;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.shard.own.OwnStateStore;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateSnapshot;
+import io.quorate.statemachine.store.own.OwnStateStore;
 import io.quorate.tests.cluster.BlockedReads;
 import io.quorate.tests.cluster.CountingBuild;
 import io.quorate.wal.log.Bytes;

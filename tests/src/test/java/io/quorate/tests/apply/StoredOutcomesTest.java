@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
-import io.quorate.statemachine.replica.ReplicaStateMachine;
-import io.quorate.statemachine.replica.StoredOutcomes;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.replica.ReplicaStateMachine;
+import io.quorate.statemachine.store.replica.StoredOutcomes;
 import io.quorate.tests.kit.MemoryStateStores;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;

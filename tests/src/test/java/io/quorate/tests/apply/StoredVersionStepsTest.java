@@ -2,9 +2,9 @@ package io.quorate.tests.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.replica.ReplicaStateMachine;
 import io.quorate.tests.cluster.VersionedCounter;
 import io.quorate.tests.kit.MemoryStateStores;
 import io.quorate.topology.ClusterId;

@@ -1,6 +1,6 @@
 package io.quorate.tests.chaos;
 
-import io.quorate.cli.bench.load.RequestWindow;
+import io.quorate.bench.load.RequestWindow;
 import io.quorate.cli.ledger.LedgerRules;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;

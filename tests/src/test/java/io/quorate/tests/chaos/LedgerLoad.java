@@ -2,7 +2,7 @@ package io.quorate.tests.chaos;
 
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.cli.bench.load.RequestWindow;
+import io.quorate.bench.load.RequestWindow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

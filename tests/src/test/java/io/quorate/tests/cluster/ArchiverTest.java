@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.codahale.metrics.Counting;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.ShipProgress;
-import io.quorate.statemachine.ship.ArchiveRestore;
-import io.quorate.statemachine.ship.ArchiveRestore.Until;
+import io.quorate.statemachine.cluster.ship.ArchiveRestore;
+import io.quorate.statemachine.cluster.ship.ArchiveRestore.Until;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.ShipProgress;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveManifest;

@@ -1,6 +1,6 @@
 package io.quorate.tests.cluster;
 
-import io.quorate.statemachine.net.QuorateMethods;
+import io.quorate.statemachine.client.net.QuorateMethods;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,6 +1,6 @@
 package io.quorate.tests.cluster;
 
-import io.quorate.statemachine.transport.ControlStreams;
+import io.quorate.statemachine.shard.transport.ControlStreams;
 import java.io.InputStream;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;

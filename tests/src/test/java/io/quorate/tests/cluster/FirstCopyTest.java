@@ -3,12 +3,12 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.ShipProgress;
-import io.quorate.statemachine.net.QuorateMethods;
-import io.quorate.statemachine.ship.Batching;
-import io.quorate.statemachine.ship.ShipTarget;
-import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.statemachine.client.net.QuorateMethods;
+import io.quorate.statemachine.client.wire.WireMessage;
+import io.quorate.statemachine.cluster.ship.Batching;
+import io.quorate.statemachine.cluster.ship.ShipTarget;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.ShipProgress;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;

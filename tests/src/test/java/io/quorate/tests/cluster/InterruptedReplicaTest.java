@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;

@@ -6,9 +6,9 @@ import static io.quorate.statemachine.host.ShardVerification.Result.NOT_COMPARED
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.host.ShardVerification;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.codec.Encoder;

@@ -3,9 +3,9 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.raft.group.RaftView;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import java.nio.file.Path;
 import java.util.List;

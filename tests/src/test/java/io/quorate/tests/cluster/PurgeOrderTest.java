@@ -3,7 +3,6 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.raft.RatisSettings;
@@ -14,6 +13,7 @@ import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;

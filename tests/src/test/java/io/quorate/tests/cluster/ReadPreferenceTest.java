@@ -8,7 +8,7 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.net.QuorateMethods;
+import io.quorate.statemachine.client.net.QuorateMethods;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.ApplyResult;

@@ -2,9 +2,9 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.shard.lifecycle.ReplicaLogs;
 import io.quorate.statemachine.store.StateDigest;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Lsn;

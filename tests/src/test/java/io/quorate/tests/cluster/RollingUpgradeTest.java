@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.VersionSurvey;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.VersionSurvey;
 import io.quorate.tests.cluster.VersionedCounter.Build;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.codahale.metrics.Counting;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;

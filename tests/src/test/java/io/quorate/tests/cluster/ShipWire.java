@@ -1,8 +1,8 @@
 package io.quorate.tests.cluster;
 
-import io.quorate.statemachine.net.QuorateMethods;
+import io.quorate.statemachine.client.net.QuorateMethods;
+import io.quorate.statemachine.client.wire.WireMessage;
 import io.quorate.statemachine.raft.GrpcWiring;
-import io.quorate.statemachine.wire.WireMessage;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;

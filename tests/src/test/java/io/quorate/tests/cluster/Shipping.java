@@ -1,8 +1,8 @@
 package io.quorate.tests.cluster;
 
-import io.quorate.statemachine.host.ShipProgress;
-import io.quorate.statemachine.ship.ShippingConfig;
-import io.quorate.statemachine.ship.StandbyShippers;
+import io.quorate.statemachine.cluster.ship.ShippingConfig;
+import io.quorate.statemachine.cluster.ship.StandbyShippers;
+import io.quorate.statemachine.store.hosted.ShipProgress;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ThreadOwner;
 import java.util.Map;

@@ -3,12 +3,12 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.sync.AppliedBound;
 import io.quorate.statemachine.raft.sync.CommittedFloor;
-import io.quorate.statemachine.shard.apply.SkipMark;
-import io.quorate.statemachine.shard.apply.SkipRefusedException;
-import io.quorate.statemachine.shard.health.HaltedEntry;
+import io.quorate.statemachine.store.apply.SkipMark;
+import io.quorate.statemachine.store.apply.SkipRefusedException;
+import io.quorate.statemachine.store.health.HaltedEntry;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;

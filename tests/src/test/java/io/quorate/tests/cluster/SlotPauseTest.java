@@ -3,9 +3,9 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.ShipProgress;
-import io.quorate.statemachine.ship.ShippingConfig;
-import io.quorate.statemachine.ship.StandbyShippers;
+import io.quorate.statemachine.cluster.ship.ShippingConfig;
+import io.quorate.statemachine.cluster.ship.StandbyShippers;
+import io.quorate.statemachine.store.hosted.ShipProgress;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;

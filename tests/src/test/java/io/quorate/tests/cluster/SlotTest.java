@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.codahale.metrics.Gauge;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.SlotStatus;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;

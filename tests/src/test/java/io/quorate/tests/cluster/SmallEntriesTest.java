@@ -2,9 +2,9 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.compat.LogCache;
 import io.quorate.statemachine.raft.group.RaftView;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;

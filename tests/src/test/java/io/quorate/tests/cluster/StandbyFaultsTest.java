@@ -4,9 +4,9 @@ import static io.quorate.tests.cluster.ShipWire.flipped;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.store.StateDigest;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
@@ -112,7 +112,7 @@ class StandbyFaultsTest extends StandbyPair {
         shipping.add(new Shipping(first));
         awaitProblem("this log ends with");
 
-        try (LoggedLines lines = new LoggedLines("io.quorate.statemachine.ship")) {
+        try (LoggedLines lines = new LoggedLines("io.quorate.statemachine.cluster.ship")) {
             assertThat(append("in its place", IN_VAIN).missing()).containsExactly("standby " + SLOT);
             assertThat(append("behind it", IN_VAIN).missing()).containsExactly("standby " + SLOT);
 

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.store.StateDigest;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.ShipProgress;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;

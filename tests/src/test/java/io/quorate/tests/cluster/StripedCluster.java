@@ -3,12 +3,12 @@ package io.quorate.tests.cluster;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.app.Application;
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.node.stripe.ChunkHost;
+import io.quorate.statemachine.node.stripe.GrpcChunkNodes;
+import io.quorate.statemachine.node.stripe.ShardObjects;
+import io.quorate.statemachine.node.stripe.StripeKeeper;
 import io.quorate.statemachine.raft.HostConfig;
-import io.quorate.statemachine.stripe.ChunkHost;
-import io.quorate.statemachine.stripe.GrpcChunkNodes;
-import io.quorate.statemachine.stripe.ShardObjects;
-import io.quorate.statemachine.stripe.StripeKeeper;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardDescriptor;

@@ -2,12 +2,12 @@ package io.quorate.tests.connections;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.net.NodeAddress;
-import io.quorate.statemachine.net.QuorateMethods;
-import io.quorate.statemachine.net.frames.FramePort;
-import io.quorate.statemachine.net.silence.ConnectionUse;
-import io.quorate.statemachine.net.silence.WatchedChannels;
-import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.statemachine.client.net.NodeAddress;
+import io.quorate.statemachine.client.net.QuorateMethods;
+import io.quorate.statemachine.client.net.frames.FramePort;
+import io.quorate.statemachine.client.net.silence.ConnectionUse;
+import io.quorate.statemachine.client.net.silence.WatchedChannels;
+import io.quorate.statemachine.client.wire.WireMessage;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.net.InetSocketAddress;

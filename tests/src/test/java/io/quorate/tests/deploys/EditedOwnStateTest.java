@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.replica.outcome.RecordedState;
 import io.quorate.statemachine.shard.period.Bookmark;
+import io.quorate.statemachine.store.replica.outcome.RecordedState;
 import io.quorate.tests.cluster.CountingBuild;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.statemachine.kv.KvApplication;
-import io.quorate.statemachine.replica.StoreEntryApplier;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.replica.StoreEntryApplier;
 import io.quorate.tests.kit.FileCounter.Fault;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.log.ApplyResult;

@@ -3,12 +3,12 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.identity.DataDirectoryException;
-import io.quorate.statemachine.net.LoopbackPorts;
+import io.quorate.statemachine.client.net.LoopbackPorts;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.statemachine.store.identity.DataDirectoryException;
 import io.quorate.topology.PeerId;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.quorate.tests.node;
 
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.PeerId;
 import java.io.IOException;
 import org.apache.ratis.client.RaftClient;

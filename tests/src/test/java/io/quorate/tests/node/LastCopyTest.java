@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.failover.operations.repair.ClusterRepair;
 import io.quorate.failover.recovery.ClusterRecovery;
 import io.quorate.failover.recovery.ShardRebuild;
-import io.quorate.failover.repair.ClusterRepair;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.NodeModules;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.RaftOnly;
 import io.quorate.tests.cluster.SuiteEngine;

@@ -1,9 +1,9 @@
 package io.quorate.tests.node;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;

@@ -3,8 +3,8 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.Partition;
 import io.quorate.topology.NodeId;

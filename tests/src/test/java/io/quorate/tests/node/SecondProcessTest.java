@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.RatisShardHost;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.identity.DataDirectoryException;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.EndingCopies;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.Replicas;
 import io.quorate.tests.cluster.SuiteEngine;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.cluster.ship.ShippingConfig;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.ship.ShippingConfig;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;

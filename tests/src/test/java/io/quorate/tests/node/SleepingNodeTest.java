@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;

@@ -1,6 +1,6 @@
 package io.quorate.tests.sequences;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.client.concurrent.DaemonThreads;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;

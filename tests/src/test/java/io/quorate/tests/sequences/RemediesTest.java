@@ -12,7 +12,7 @@ import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.FindingsText;
 import io.quorate.statemachine.node.ops.RoomFindings;
-import io.quorate.statemachine.shard.health.DiskSpace;
+import io.quorate.statemachine.store.health.DiskSpace;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;

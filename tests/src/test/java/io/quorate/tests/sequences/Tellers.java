@@ -2,7 +2,7 @@ package io.quorate.tests.sequences;
 
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.client.concurrent.DaemonThreads;
 import io.quorate.statemachine.route.Router;
 import io.quorate.tables.TableClient;
 import io.quorate.tests.sequences.BankApplication.Transfer;

@@ -1,6 +1,6 @@
 package io.quorate.tests.sequences;
 
-import io.quorate.statemachine.identity.DataDirectoryException;
+import io.quorate.statemachine.store.identity.DataDirectoryException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.quorate.tests.sequences;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.ClientThreads;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.client.concurrent.DaemonThreads;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Each case plants a bug in the split or the switchover, and expects their simulation to report the rule that it breaks. */
 @Tag("chaos")
 class PlantedHandOverBugsTest {
-    private static final String PACKAGE = "io.quorate.failover.handover.";
+    private static final String PACKAGE = "io.quorate.failover.operations.handover.";
     private static final PatchedTestRun SIMULATION =
             new PatchedTestRun("failover/operations", PACKAGE + "HandOverSimulationTest");
 

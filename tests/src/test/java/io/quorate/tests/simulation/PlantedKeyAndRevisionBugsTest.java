@@ -83,7 +83,7 @@ class PlantedKeyAndRevisionBugsTest {
     }
 
     private static Patch inShard(String className, String before, String after) {
-        return Patch.ofMain("state-machine/store", "io.quorate.statemachine.replica." + className, before, after);
+        return Patch.ofMain("state-machine/store", "io.quorate.statemachine.store.replica." + className, before, after);
     }
 
     @ParameterizedTest

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("chaos")
 class PlantedSiteBugsTest {
     private static final PatchedTestRun SIMULATION =
-            new PatchedTestRun("failover/operations", "io.quorate.failover.handover.SiteSimulationTest");
+            new PatchedTestRun("failover/operations", "io.quorate.failover.operations.handover.SiteSimulationTest");
 
     @TempDir
     private Path directory;

@@ -3,9 +3,9 @@ package io.quorate.tests.solo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.raft.RatisSettings;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.tests.cluster.InProcessCluster;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.Replicas;

@@ -3,7 +3,7 @@ package io.quorate.cli.command.certs;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
-import io.quorate.statemachine.net.NodeAddress;
+import io.quorate.statemachine.client.net.NodeAddress;
 import io.quorate.topology.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;

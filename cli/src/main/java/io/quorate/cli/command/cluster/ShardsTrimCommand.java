@@ -2,7 +2,7 @@ package io.quorate.cli.command.cluster;
 
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.OnOneShard;
-import io.quorate.failover.handover.ShardTrim;
+import io.quorate.failover.operations.handover.ShardTrim;
 import io.quorate.topology.ShardId;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import io.quorate.cli.command.support.DataFiles;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.StripeOptions;
 import io.quorate.cli.text.CountedStreams;
-import io.quorate.failover.rejoin.EndingProtection;
+import io.quorate.failover.operations.rejoin.EndingProtection;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.store.NewObject;

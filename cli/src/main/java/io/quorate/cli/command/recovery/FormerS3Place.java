@@ -1,6 +1,6 @@
 package io.quorate.cli.command.recovery;
 
-import io.quorate.statemachine.ship.S3PlaceUri;
+import io.quorate.statemachine.cluster.ship.S3PlaceUri;
 import io.quorate.wal.archive.ArchiveStore;
 import java.io.IOException;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.Following;
 import io.quorate.cli.command.support.OnOneShard;
-import io.quorate.failover.handover.HandOverReport;
+import io.quorate.failover.operations.handover.HandOverReport;
 import io.quorate.failover.procedure.CallerRun;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.Submission;

@@ -1,7 +1,7 @@
 package io.quorate.cli.command.recovery;
 
 import io.quorate.cli.command.support.Output;
-import io.quorate.failover.rejoin.EndingProtection;
+import io.quorate.failover.operations.rejoin.EndingProtection;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;

@@ -8,7 +8,7 @@ import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.command.support.Output;
-import io.quorate.failover.salvage.SalvageSource;
+import io.quorate.failover.operations.salvage.SalvageSource;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package io.quorate.cli.command.recovery;
 
 import io.quorate.cli.command.support.Converters;
-import io.quorate.failover.handover.StandbySwitchover;
 import io.quorate.failover.operations.SwitchoverOptions;
-import io.quorate.failover.procedure.kinds.SwitchoverKind;
+import io.quorate.failover.operations.handover.StandbySwitchover;
+import io.quorate.failover.operations.kinds.SwitchoverKind;
+import io.quorate.statemachine.cluster.ship.ShipTarget;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.ship.ShipTarget;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;

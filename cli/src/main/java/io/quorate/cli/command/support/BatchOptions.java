@@ -1,6 +1,6 @@
 package io.quorate.cli.command.support;
 
-import io.quorate.statemachine.ship.Batching;
+import io.quorate.statemachine.cluster.ship.Batching;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 

@@ -2,8 +2,8 @@ package io.quorate.cli.command.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.store.identity.DataDirectoryException;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;

@@ -1,11 +1,11 @@
 package io.quorate.failover.backup;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.failover.calls.StoredPolicy;
+import io.quorate.failover.procedure.calls.StoredPolicy;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
-import io.quorate.statemachine.lineage.SavedFamily;
+import io.quorate.statemachine.node.lineage.SavedFamily;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;

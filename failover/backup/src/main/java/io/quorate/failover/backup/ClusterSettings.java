@@ -1,7 +1,7 @@
 package io.quorate.failover.backup;
 
-import io.quorate.failover.calls.PolicyCalls;
-import io.quorate.failover.calls.StoredPolicy;
+import io.quorate.failover.procedure.calls.PolicyCalls;
+import io.quorate.failover.procedure.calls.StoredPolicy;
 import io.quorate.statemachine.cluster.admin.MessageSenders;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;

@@ -1,9 +1,9 @@
 package io.quorate.failover.backup;
 
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.lineage.FamilySchedules;
-import io.quorate.statemachine.lineage.LineageKeeper;
-import io.quorate.statemachine.lineage.core.ScheduleInheritance.Schedule;
+import io.quorate.statemachine.node.lineage.FamilySchedules;
+import io.quorate.statemachine.node.lineage.LineageKeeper;
+import io.quorate.statemachine.node.lineage.core.ScheduleInheritance.Schedule;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import java.util.UUID;
 

@@ -4,7 +4,7 @@ import io.quorate.failover.backup.BackupManifest.SavedFile;
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.failover.backup.BackupManifest.SavedState;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
-import io.quorate.statemachine.replica.LogChain;
+import io.quorate.statemachine.store.replica.LogChain;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.log.Bytes;

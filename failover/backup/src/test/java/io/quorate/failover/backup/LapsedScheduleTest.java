@@ -2,7 +2,7 @@ package io.quorate.failover.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.lineage.core.ScheduleInheritance.Schedule;
+import io.quorate.statemachine.node.lineage.core.ScheduleInheritance.Schedule;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

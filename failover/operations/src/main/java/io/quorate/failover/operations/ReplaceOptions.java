@@ -1,6 +1,6 @@
 package io.quorate.failover.operations;
 
-import io.quorate.statemachine.net.NodeAddress;
+import io.quorate.statemachine.client.net.NodeAddress;
 import io.quorate.topology.NodeId;
 import java.util.Objects;
 

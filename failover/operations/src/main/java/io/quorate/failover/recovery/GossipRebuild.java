@@ -1,6 +1,6 @@
 package io.quorate.failover.recovery;
 
-import io.quorate.failover.repair.ClusterRepair;
+import io.quorate.failover.operations.repair.ClusterRepair;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;

@@ -1,6 +1,6 @@
 package io.quorate.failover.recovery;
 
-import io.quorate.failover.handover.RecoveredHalves;
+import io.quorate.failover.operations.handover.RecoveredHalves;
 import io.quorate.failover.recovery.plan.RecoveryPlan;
 import io.quorate.failover.recovery.plan.ShardRecovery;
 import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;

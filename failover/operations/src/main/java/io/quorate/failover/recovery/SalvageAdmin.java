@@ -1,6 +1,6 @@
 package io.quorate.failover.recovery;
 
-import io.quorate.failover.salvage.SalvageSource;
+import io.quorate.failover.operations.salvage.SalvageSource;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;

@@ -1,7 +1,7 @@
 package io.quorate.failover.recovery;
 
-import io.quorate.statemachine.authority.ClusterFacts;
-import io.quorate.statemachine.authority.ShardFact;
+import io.quorate.statemachine.client.authority.ClusterFacts;
+import io.quorate.statemachine.client.authority.ShardFact;
 import io.quorate.statemachine.cluster.recovery.NodeInventory;
 import io.quorate.statemachine.cluster.recovery.NodeKnowledge;
 import io.quorate.topology.ClusterId;

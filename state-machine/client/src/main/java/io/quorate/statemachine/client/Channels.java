@@ -1,14 +1,14 @@
 package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.access.AccessToken;
-import io.quorate.statemachine.net.NodeAddress;
-import io.quorate.statemachine.net.TokenHeader;
-import io.quorate.statemachine.net.frames.FrameDialer;
-import io.quorate.statemachine.net.silence.ConnectionObserver;
-import io.quorate.statemachine.net.silence.ConnectionUse;
-import io.quorate.statemachine.net.silence.WatchedChannels;
-import io.quorate.statemachine.tls.FileKeyManager;
-import io.quorate.statemachine.tls.FileTrustManager;
+import io.quorate.statemachine.client.net.NodeAddress;
+import io.quorate.statemachine.client.net.TokenHeader;
+import io.quorate.statemachine.client.net.frames.FrameDialer;
+import io.quorate.statemachine.client.net.silence.ConnectionObserver;
+import io.quorate.statemachine.client.net.silence.ConnectionUse;
+import io.quorate.statemachine.client.net.silence.WatchedChannels;
+import io.quorate.statemachine.client.tls.FileKeyManager;
+import io.quorate.statemachine.client.tls.FileTrustManager;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

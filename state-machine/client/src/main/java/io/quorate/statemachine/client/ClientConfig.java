@@ -2,8 +2,8 @@ package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.client.core.WriterSettings;
-import io.quorate.statemachine.net.NodeAddress;
-import io.quorate.statemachine.net.TokenHeader;
+import io.quorate.statemachine.client.net.NodeAddress;
+import io.quorate.statemachine.client.net.TokenHeader;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.api.Stable;
 import java.time.Duration;

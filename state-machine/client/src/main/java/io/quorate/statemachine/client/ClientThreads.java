@@ -1,6 +1,6 @@
 package io.quorate.statemachine.client;
 
-import io.quorate.statemachine.net.RatisVersions;
+import io.quorate.statemachine.client.net.RatisVersions;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.engine.ThreadOwner;
 import java.util.HashSet;

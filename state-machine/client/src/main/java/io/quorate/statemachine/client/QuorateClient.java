@@ -1,6 +1,6 @@
 package io.quorate.statemachine.client;
 
-import io.quorate.statemachine.net.library.Library;
+import io.quorate.statemachine.client.net.library.Library;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Internal;

@@ -3,7 +3,7 @@ package io.quorate.statemachine.route;
 import io.quorate.statemachine.client.ClientWorkers;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
-import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;

@@ -4,7 +4,7 @@ import io.quorate.statemachine.client.ClientWorkers;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.RoutedHandle;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.RouteWatch.Known;
 import io.quorate.topology.ShardId;

@@ -9,7 +9,7 @@ import io.quorate.statemachine.client.core.ShardAction;
 import io.quorate.statemachine.client.core.ShardCore;
 import io.quorate.statemachine.client.core.ShardEvent;
 import io.quorate.statemachine.client.core.WriterSettings;
-import io.quorate.statemachine.wire.ServerResponse.Location;
+import io.quorate.statemachine.client.wire.ServerResponse.Location;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;

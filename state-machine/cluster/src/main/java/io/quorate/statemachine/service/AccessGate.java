@@ -2,8 +2,8 @@ package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessRole;
-import io.quorate.statemachine.net.QuorateMethods;
-import io.quorate.statemachine.net.TokenHeader;
+import io.quorate.statemachine.client.net.QuorateMethods;
+import io.quorate.statemachine.client.net.TokenHeader;
 import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Optional;

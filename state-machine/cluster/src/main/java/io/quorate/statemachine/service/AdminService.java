@@ -1,10 +1,10 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.concurrent.Completions;
-import io.quorate.statemachine.net.QuorateMethods;
-import io.quorate.statemachine.wire.AdminCall;
-import io.quorate.statemachine.wire.AdminReply;
-import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.statemachine.client.concurrent.Completions;
+import io.quorate.statemachine.client.net.QuorateMethods;
+import io.quorate.statemachine.client.wire.AdminCall;
+import io.quorate.statemachine.client.wire.AdminReply;
+import io.quorate.statemachine.client.wire.WireMessage;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
 import java.security.Principal;

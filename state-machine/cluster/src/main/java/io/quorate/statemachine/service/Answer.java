@@ -1,8 +1,8 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.client.wire.ServerResponse;
 import io.quorate.statemachine.host.QueryResult;
-import io.quorate.statemachine.wire.ServerResponse;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.RejectReason;

@@ -1,14 +1,14 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.wire.LeaderHint;
-import io.quorate.statemachine.wire.ServerResponse;
-import io.quorate.statemachine.wire.ServerResponse.CommittedRun;
-import io.quorate.statemachine.wire.ServerResponse.CommittedShort;
-import io.quorate.statemachine.wire.ServerResponse.DurableRun;
-import io.quorate.statemachine.wire.ServerResponse.IndeterminateRun;
-import io.quorate.statemachine.wire.ServerResponse.RejectedRun;
-import io.quorate.statemachine.wire.ServerResponse.ResultRun;
+import io.quorate.statemachine.client.wire.LeaderHint;
+import io.quorate.statemachine.client.wire.ServerResponse;
+import io.quorate.statemachine.client.wire.ServerResponse.CommittedRun;
+import io.quorate.statemachine.client.wire.ServerResponse.CommittedShort;
+import io.quorate.statemachine.client.wire.ServerResponse.DurableRun;
+import io.quorate.statemachine.client.wire.ServerResponse.IndeterminateRun;
+import io.quorate.statemachine.client.wire.ServerResponse.RejectedRun;
+import io.quorate.statemachine.client.wire.ServerResponse.ResultRun;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.statemachine.client.wire.ClientRequest.AppendGroup;
 import io.quorate.statemachine.host.AppendListener;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.wire.ClientRequest.AppendGroup;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.net.QuorateMethods;
-import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.statemachine.client.net.QuorateMethods;
+import io.quorate.statemachine.client.wire.WireMessage;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.Bytes;

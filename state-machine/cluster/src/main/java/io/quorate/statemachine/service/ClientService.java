@@ -1,9 +1,9 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.host.ShardDirectory;
-import io.quorate.statemachine.net.QuorateMethods;
-import io.quorate.statemachine.net.memory.CallMemory;
-import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.statemachine.client.net.QuorateMethods;
+import io.quorate.statemachine.client.net.memory.CallMemory;
+import io.quorate.statemachine.client.wire.WireMessage;
+import io.quorate.statemachine.store.hosted.ShardDirectory;
 import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.BindableService;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;

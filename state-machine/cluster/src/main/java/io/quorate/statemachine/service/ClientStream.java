@@ -1,13 +1,13 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.concurrent.DeferredWakeups;
-import io.quorate.statemachine.net.memory.CallMemory;
-import io.quorate.statemachine.wire.ClientRequest;
-import io.quorate.statemachine.wire.OldestRelease;
-import io.quorate.statemachine.wire.RequestCodec;
-import io.quorate.statemachine.wire.ResponseCodec;
-import io.quorate.statemachine.wire.ServerResponse;
-import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.statemachine.client.concurrent.DeferredWakeups;
+import io.quorate.statemachine.client.net.memory.CallMemory;
+import io.quorate.statemachine.client.wire.ClientRequest;
+import io.quorate.statemachine.client.wire.OldestRelease;
+import io.quorate.statemachine.client.wire.RequestCodec;
+import io.quorate.statemachine.client.wire.ResponseCodec;
+import io.quorate.statemachine.client.wire.ServerResponse;
+import io.quorate.statemachine.client.wire.WireMessage;
 import io.quorate.wal.log.CorruptFormatException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.net.QuorateMethods;
-import io.quorate.statemachine.transport.ControlStreams;
-import io.quorate.statemachine.transport.EngineTransport;
+import io.quorate.statemachine.client.net.QuorateMethods;
+import io.quorate.statemachine.shard.transport.ControlStreams;
+import io.quorate.statemachine.shard.transport.EngineTransport;
 import java.util.concurrent.Executor;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.access.Caller;
-import io.quorate.statemachine.wire.AdminCall;
-import io.quorate.statemachine.wire.AdminReply;
+import io.quorate.statemachine.client.wire.AdminCall;
+import io.quorate.statemachine.client.wire.AdminReply;
 
 /**
  * The services of a node's port, as that node calls them itself. A backup or a restore moves a whole state, which gRPC would copy several

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.net.QuorateMethods;
-import io.quorate.statemachine.net.memory.BufferBudget;
-import io.quorate.statemachine.net.memory.CallMemory;
+import io.quorate.statemachine.client.net.QuorateMethods;
+import io.quorate.statemachine.client.net.memory.BufferBudget;
+import io.quorate.statemachine.client.net.memory.CallMemory;
 import io.quorate.wal.resource.HeapShares;
 import io.quorate.wal.resource.HeapShares.Share;
 import java.util.Map;

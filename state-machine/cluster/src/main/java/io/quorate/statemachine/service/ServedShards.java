@@ -1,8 +1,8 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.host.ShardDirectory;
-import io.quorate.statemachine.net.memory.BufferBudget;
-import io.quorate.statemachine.net.memory.CallMemory;
+import io.quorate.statemachine.client.net.memory.BufferBudget;
+import io.quorate.statemachine.client.net.memory.CallMemory;
+import io.quorate.statemachine.store.hosted.ShardDirectory;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;

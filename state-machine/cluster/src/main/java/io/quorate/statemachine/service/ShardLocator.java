@@ -1,8 +1,8 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.authority.GenerationFloor;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.ShardDirectory;
+import io.quorate.statemachine.client.authority.GenerationFloor;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.ShardDirectory;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.ShardDirectory;
-import io.quorate.statemachine.net.QuorateMethods;
-import io.quorate.statemachine.ship.NoteLink;
+import io.quorate.statemachine.client.net.QuorateMethods;
+import io.quorate.statemachine.cluster.ship.NoteLink;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.ShardDirectory;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.LogRecord;

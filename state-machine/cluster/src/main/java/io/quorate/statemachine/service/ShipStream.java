@@ -1,7 +1,7 @@
 package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.access.AccessRole;
-import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.statemachine.client.wire.WireMessage;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.statemachine.client.wire.WireMessage;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.util.Optional;

@@ -2,12 +2,12 @@ package io.quorate.statemachine.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.client.wire.ResponseCodec;
+import io.quorate.statemachine.client.wire.ServerResponse;
+import io.quorate.statemachine.client.wire.ServerResponse.IndeterminateRun;
+import io.quorate.statemachine.client.wire.ServerResponse.RejectedRun;
+import io.quorate.statemachine.client.wire.ServerResponse.ResultRun;
 import io.quorate.statemachine.host.QueryResult;
-import io.quorate.statemachine.wire.ResponseCodec;
-import io.quorate.statemachine.wire.ServerResponse;
-import io.quorate.statemachine.wire.ServerResponse.IndeterminateRun;
-import io.quorate.statemachine.wire.ServerResponse.RejectedRun;
-import io.quorate.statemachine.wire.ServerResponse.ResultRun;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;

@@ -2,17 +2,17 @@ package io.quorate.statemachine.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.ShardDirectory;
-import io.quorate.statemachine.net.QuorateMethods;
-import io.quorate.statemachine.net.frames.Delivery;
-import io.quorate.statemachine.net.frames.FramePort;
-import io.quorate.statemachine.net.memory.BufferBudget;
-import io.quorate.statemachine.net.memory.CallMemory;
-import io.quorate.statemachine.wire.AdminCall;
-import io.quorate.statemachine.wire.ClientRequest;
-import io.quorate.statemachine.wire.RequestCodec;
-import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.statemachine.client.net.QuorateMethods;
+import io.quorate.statemachine.client.net.frames.Delivery;
+import io.quorate.statemachine.client.net.frames.FramePort;
+import io.quorate.statemachine.client.net.memory.BufferBudget;
+import io.quorate.statemachine.client.net.memory.CallMemory;
+import io.quorate.statemachine.client.wire.AdminCall;
+import io.quorate.statemachine.client.wire.ClientRequest;
+import io.quorate.statemachine.client.wire.RequestCodec;
+import io.quorate.statemachine.client.wire.WireMessage;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.ShardDirectory;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;

@@ -2,8 +2,8 @@ package io.quorate.statemachine.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.ShardDirectory;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.ShardDirectory;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;

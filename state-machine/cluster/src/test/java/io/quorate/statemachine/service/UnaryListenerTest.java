@@ -2,8 +2,8 @@ package io.quorate.statemachine.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.net.QuorateMethods;
-import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.statemachine.client.net.QuorateMethods;
+import io.quorate.statemachine.client.wire.WireMessage;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
 import java.util.List;

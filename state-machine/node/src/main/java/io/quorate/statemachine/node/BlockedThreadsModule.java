@@ -1,7 +1,7 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.topology.NodeId;

@@ -1,10 +1,10 @@
 package io.quorate.statemachine.node;
 
-import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.statemachine.node.stripe.ChunkSurveys;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
-import io.quorate.statemachine.stripe.ChunkSurveys;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import java.util.Optional;

@@ -1,15 +1,15 @@
 package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.cluster.ship.Batching;
 import io.quorate.statemachine.raft.ApplicationCatalog;
-import io.quorate.statemachine.replica.StateCopy;
-import io.quorate.statemachine.shard.own.OwnSnapshot;
-import io.quorate.statemachine.ship.Batching;
 import io.quorate.statemachine.store.BatchTransaction;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.statemachine.store.own.OwnSnapshot;
+import io.quorate.statemachine.store.replica.StateCopy;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;

@@ -1,10 +1,10 @@
 package io.quorate.statemachine.node;
 
-import io.quorate.statemachine.authority.GenerationFloor;
-import io.quorate.statemachine.authority.Ruling;
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.client.authority.GenerationFloor;
+import io.quorate.statemachine.client.authority.Ruling;
 import io.quorate.statemachine.service.ShardLocator;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
 import java.util.List;

@@ -2,9 +2,10 @@ package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.client.net.NodeAddress;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
-import io.quorate.statemachine.net.NodeAddress;
+import io.quorate.statemachine.cluster.ship.ShippingConfig;
 import io.quorate.statemachine.node.ops.ExpectedModules;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisSettings;
@@ -15,7 +16,6 @@ import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.rocksdb.RowCaching;
 import io.quorate.statemachine.shard.lifecycle.DiskSettings;
 import io.quorate.statemachine.shard.period.Periods;
-import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -325,7 +325,7 @@ public final class NodeBuilder {
      *
      * @throws IllegalArgumentException if there are initial shards but no peers, or a shard is listed twice or lacks its application, or
      *     if the node would listen beyond loopback without mutual TLS
-     * @throws io.quorate.statemachine.identity.DataDirectoryException if the data directory is another node's, in use, damaged or newer
+     * @throws io.quorate.statemachine.store.identity.DataDirectoryException if the data directory is another node's, in use, damaged or newer
      * @throws IOException if a shard's directory is damaged or the port is taken
      */
     public QuorateNode start() throws IOException {

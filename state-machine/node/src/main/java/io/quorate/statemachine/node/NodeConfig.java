@@ -1,11 +1,11 @@
 package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.access.AccessPolicy;
+import io.quorate.statemachine.cluster.ship.ShippingConfig;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.shard.lifecycle.DiskSettings;
-import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.membership.MembershipPreset;

@@ -1,12 +1,12 @@
 package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.access.AccessControl;
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.cluster.controller.ShardReconciler;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.AdminConnector;
-import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.identity.NodeDirectory;
+import io.quorate.statemachine.cluster.ship.StandbyShippers;
 import io.quorate.statemachine.node.ops.ClaimedNode;
 import io.quorate.statemachine.node.ops.DeferredRaises;
 import io.quorate.statemachine.node.ops.LocalNode;
@@ -26,7 +26,7 @@ import io.quorate.statemachine.node.watch.PassingFailures;
 import io.quorate.statemachine.node.watch.StandingWatch;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.period.Periods;
-import io.quorate.statemachine.ship.StandbyShippers;
+import io.quorate.statemachine.store.identity.NodeDirectory;
 import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;

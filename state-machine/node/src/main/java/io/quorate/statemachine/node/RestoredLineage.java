@@ -2,8 +2,8 @@ package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.lineage.ArchiveOrigin;
-import io.quorate.statemachine.lineage.core.FamilyKey;
+import io.quorate.statemachine.node.lineage.ArchiveOrigin;
+import io.quorate.statemachine.node.lineage.core.FamilyKey;
 import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;

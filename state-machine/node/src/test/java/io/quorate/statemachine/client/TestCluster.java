@@ -1,6 +1,6 @@
 package io.quorate.statemachine.client;
 
-import io.quorate.statemachine.net.LoopbackPorts;
+import io.quorate.statemachine.client.net.LoopbackPorts;
 import io.quorate.statemachine.service.StreamLimits;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;

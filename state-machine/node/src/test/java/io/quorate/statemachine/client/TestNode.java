@@ -1,7 +1,5 @@
 package io.quorate.statemachine.client;
 
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminHandler;
 import io.quorate.statemachine.service.ChunkService;
@@ -11,6 +9,8 @@ import io.quorate.statemachine.service.ServedNode;
 import io.quorate.statemachine.service.ShardLocator;
 import io.quorate.statemachine.service.ShipService;
 import io.quorate.statemachine.service.StreamLimits;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.ShardDirectory;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;

@@ -2,12 +2,12 @@ package io.quorate.statemachine.client;
 
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.host.AppendListener;
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.QueryResult;
-import io.quorate.statemachine.host.ShardShipping;
-import io.quorate.statemachine.host.SlotStatus;
-import io.quorate.statemachine.host.VersionSurvey;
 import io.quorate.statemachine.store.StateDigest;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.ShardShipping;
+import io.quorate.statemachine.store.hosted.SlotStatus;
+import io.quorate.statemachine.store.hosted.VersionSurvey;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;

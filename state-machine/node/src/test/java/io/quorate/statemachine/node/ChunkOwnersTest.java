@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.stripe.ChunkHost;
-import io.quorate.statemachine.stripe.GrpcChunkNodes;
+import io.quorate.statemachine.node.stripe.ChunkHost;
+import io.quorate.statemachine.node.stripe.GrpcChunkNodes;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.statemachine.cluster.ship.ShippingConfig;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.shard.lifecycle.DiskSettings;
-import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.membership.MembershipPreset;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.statemachine.client.net.LoopbackPorts;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.net.LoopbackPorts;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;

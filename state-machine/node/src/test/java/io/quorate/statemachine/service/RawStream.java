@@ -1,11 +1,11 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.net.QuorateMethods;
-import io.quorate.statemachine.wire.ClientRequest;
-import io.quorate.statemachine.wire.RequestCodec;
-import io.quorate.statemachine.wire.ResponseCodec;
-import io.quorate.statemachine.wire.ServerResponse;
-import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.statemachine.client.net.QuorateMethods;
+import io.quorate.statemachine.client.wire.ClientRequest;
+import io.quorate.statemachine.client.wire.RequestCodec;
+import io.quorate.statemachine.client.wire.ResponseCodec;
+import io.quorate.statemachine.client.wire.ServerResponse;
+import io.quorate.statemachine.client.wire.WireMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

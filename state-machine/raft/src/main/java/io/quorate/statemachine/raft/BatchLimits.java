@@ -1,6 +1,6 @@
 package io.quorate.statemachine.raft;
 
-import io.quorate.statemachine.shard.batch.WriteLimits;
+import io.quorate.statemachine.store.batch.WriteLimits;
 import io.quorate.topology.api.Stable;
 
 /**

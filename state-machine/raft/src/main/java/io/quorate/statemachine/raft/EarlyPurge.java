@@ -2,9 +2,9 @@ package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.raft.compat.LogCache;
 import io.quorate.statemachine.raft.replication.RaftContext;
-import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
-import io.quorate.statemachine.shard.health.LogDemand;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
+import io.quorate.statemachine.store.health.LogDemand;
 import io.quorate.wal.engine.ConsensusGroup;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,17 +1,17 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.access.AccessToken;
-import io.quorate.statemachine.net.NodeAddress;
-import io.quorate.statemachine.net.QuorateMethods;
-import io.quorate.statemachine.net.TokenHeader;
-import io.quorate.statemachine.net.frames.Delivery;
-import io.quorate.statemachine.net.frames.FramePort;
-import io.quorate.statemachine.net.silence.ConnectionObserver;
-import io.quorate.statemachine.net.silence.ConnectionUse;
-import io.quorate.statemachine.net.silence.PatientChannel;
-import io.quorate.statemachine.net.silence.WatchedChannels;
-import io.quorate.statemachine.transport.ControlStreams;
-import io.quorate.statemachine.transport.EngineTransport;
+import io.quorate.statemachine.client.net.NodeAddress;
+import io.quorate.statemachine.client.net.QuorateMethods;
+import io.quorate.statemachine.client.net.TokenHeader;
+import io.quorate.statemachine.client.net.frames.Delivery;
+import io.quorate.statemachine.client.net.frames.FramePort;
+import io.quorate.statemachine.client.net.silence.ConnectionObserver;
+import io.quorate.statemachine.client.net.silence.ConnectionUse;
+import io.quorate.statemachine.client.net.silence.PatientChannel;
+import io.quorate.statemachine.client.net.silence.WatchedChannels;
+import io.quorate.statemachine.shard.transport.ControlStreams;
+import io.quorate.statemachine.shard.transport.EngineTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -54,7 +54,7 @@ public final class GrpcWiring {
 
     /**
      * gRPC cancels a call once the call ends during which it was made. What a node asks of others is shared by many who wait
-     * ({@link io.quorate.statemachine.concurrent.SharedRounds}), or continues after an answer: it must outlive that call.
+     * ({@link io.quorate.statemachine.client.concurrent.SharedRounds}), or continues after an answer: it must outlive that call.
      */
     private static final ClientInterceptor DETACHED = new ClientInterceptor() {
         @Override

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.access.AccessToken;
-import io.quorate.statemachine.net.TokenHeader;
+import io.quorate.statemachine.client.net.TokenHeader;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;

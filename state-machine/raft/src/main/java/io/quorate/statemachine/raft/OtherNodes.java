@@ -1,7 +1,7 @@
 package io.quorate.statemachine.raft;
 
-import io.quorate.statemachine.concurrent.Completions;
-import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.client.concurrent.Completions;
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.raft.compat.RatisDialer;
 import io.quorate.statemachine.raft.group.RatisConnections;
 import io.quorate.statemachine.raft.heartbeat.SharedHeartbeats;
@@ -10,7 +10,7 @@ import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.statemachine.shard.peer.NodeWatch;
 import io.quorate.statemachine.shard.peer.PeerLinks;
-import io.quorate.statemachine.transport.PeerEvents;
+import io.quorate.statemachine.shard.transport.PeerEvents;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.resource.Slowdown;

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.raft;
 
-import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.net.StartingPort;
-import io.quorate.statemachine.net.frames.Delivery;
-import io.quorate.statemachine.net.frames.FramePort;
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
+import io.quorate.statemachine.client.net.StartingPort;
+import io.quorate.statemachine.client.net.frames.Delivery;
+import io.quorate.statemachine.client.net.frames.FramePort;
 import io.quorate.statemachine.raft.compat.AbsentReplicas;
 import io.quorate.statemachine.raft.compat.LazyWriteBuffers;
 import io.quorate.statemachine.raft.compat.RatisDialer;

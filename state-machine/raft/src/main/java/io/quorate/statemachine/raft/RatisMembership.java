@@ -1,6 +1,6 @@
 package io.quorate.statemachine.raft;
 
-import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.raft.compat.MembershipFailures;
 import io.quorate.statemachine.raft.election.Candidacy;
 import io.quorate.statemachine.raft.election.LeadershipTransfer;

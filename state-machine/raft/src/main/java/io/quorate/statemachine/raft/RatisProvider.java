@@ -1,6 +1,6 @@
 package io.quorate.statemachine.raft;
 
-import io.quorate.statemachine.net.frames.FramePort;
+import io.quorate.statemachine.client.net.frames.FramePort;
 import io.quorate.statemachine.raft.compat.RatisCompatibility;
 import io.quorate.statemachine.shard.lifecycle.HostContext;
 import io.quorate.statemachine.shard.lifecycle.PortEngine;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.raft.replication.PromptAppenders;
-import io.quorate.statemachine.shard.batch.WriteLimits;
+import io.quorate.statemachine.store.batch.WriteLimits;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.resource.HeapShares;
 import java.io.File;

@@ -1,13 +1,13 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.client.net.SenderHeader;
+import io.quorate.statemachine.client.net.frames.FramePort;
 import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.net.SenderHeader;
-import io.quorate.statemachine.net.frames.FramePort;
 import io.quorate.statemachine.shard.address.AddressExchange;
-import io.quorate.statemachine.shard.apply.KeptLog;
 import io.quorate.statemachine.shard.lifecycle.HostSettings;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.period.Periods;
+import io.quorate.statemachine.store.apply.KeptLog;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;

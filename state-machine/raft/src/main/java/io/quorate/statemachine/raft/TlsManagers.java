@@ -3,9 +3,9 @@ package io.quorate.statemachine.raft;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
-import io.quorate.statemachine.tls.Expiry;
-import io.quorate.statemachine.tls.FileKeyManager;
-import io.quorate.statemachine.tls.FileTrustManager;
+import io.quorate.statemachine.client.tls.Expiry;
+import io.quorate.statemachine.client.tls.FileKeyManager;
+import io.quorate.statemachine.client.tls.FileTrustManager;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -25,12 +25,12 @@ public final class TlsManagers {
 
     private TlsManagers() {}
 
-    /** @throws io.quorate.statemachine.tls.TlsFileException if the certificate and the key have never been usable */
+    /** @throws io.quorate.statemachine.client.tls.TlsFileException if the certificate and the key have never been usable */
     public static FileKeyManager keys(TlsFiles files) {
         return KEYS.computeIfAbsent(files, given -> new FileKeyManager(given.certificate(), given.privateKey()));
     }
 
-    /** @throws io.quorate.statemachine.tls.TlsFileException if the trusted certificates have never been usable */
+    /** @throws io.quorate.statemachine.client.tls.TlsFileException if the trusted certificates have never been usable */
     public static FileTrustManager trust(TlsFiles files) {
         return TRUST.computeIfAbsent(files, given -> new FileTrustManager(given.trusted()));
     }

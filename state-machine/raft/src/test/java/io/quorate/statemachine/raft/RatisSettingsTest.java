@@ -3,7 +3,7 @@ package io.quorate.statemachine.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.shard.apply.KeptLog;
+import io.quorate.statemachine.store.apply.KeptLog;
 import io.quorate.wal.resource.HeapShares;
 import java.nio.file.Path;
 import java.util.List;

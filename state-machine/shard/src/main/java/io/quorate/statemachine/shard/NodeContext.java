@@ -1,10 +1,10 @@
 package io.quorate.statemachine.shard;
 
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.shard.address.AddressBook;
-import io.quorate.statemachine.shard.batch.WriteLimits;
-import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.peer.PeerCalls;
+import io.quorate.statemachine.store.batch.WriteLimits;
+import io.quorate.statemachine.store.health.DiskGuard;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.TransferBudget;
 import io.quorate.wal.stripe.chunk.ChunkNodes;

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard;
 
-import io.quorate.statemachine.concurrent.DeferredWakeups;
+import io.quorate.statemachine.client.concurrent.DeferredWakeups;
 import io.quorate.statemachine.rocksdb.ParallelReads;
-import io.quorate.statemachine.shard.batch.SubmissionTurns;
+import io.quorate.statemachine.store.batch.SubmissionTurns;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.FairPool;
 import io.quorate.wal.engine.FairPool.Size;

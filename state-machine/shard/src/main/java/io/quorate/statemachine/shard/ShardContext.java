@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard;
 
-import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.health.ReplicaHealth;
-import io.quorate.statemachine.shard.health.ShardMetrics;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.health.ReplicaHealth;
+import io.quorate.statemachine.store.health.ShardMetrics;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ConsensusGroup;
 

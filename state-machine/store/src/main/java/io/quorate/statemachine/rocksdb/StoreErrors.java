@@ -1,7 +1,7 @@
 package io.quorate.statemachine.rocksdb;
 
-import io.quorate.statemachine.identity.Rebuilding;
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.statemachine.store.identity.Rebuilding;
 import io.quorate.wal.log.CorruptFormatException;
 import java.nio.file.Path;
 import java.util.Locale;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.statemachine.store.health.ReplicaHealth;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.resource.HeapShares;

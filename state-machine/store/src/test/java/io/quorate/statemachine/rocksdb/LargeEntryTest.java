@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.management.ThreadMXBean;
 import io.quorate.statemachine.app.StateTransaction;
-import io.quorate.statemachine.replica.ApplyFailedException;
 import io.quorate.statemachine.rocksdb.ScriptedReplica.Command;
 import io.quorate.statemachine.store.BatchTransaction;
 import io.quorate.statemachine.store.BoundedBatch;
@@ -16,6 +15,7 @@ import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.replica.ApplyFailedException;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import java.io.File;

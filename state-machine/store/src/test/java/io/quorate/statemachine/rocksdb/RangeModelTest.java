@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.replica.ApplyFailedException;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.replica.ApplyFailedException;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.resource.HeapShares;

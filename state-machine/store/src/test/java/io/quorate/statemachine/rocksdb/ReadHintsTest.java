@@ -7,7 +7,7 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
-import io.quorate.statemachine.replica.ReplicaStateMachine;
+import io.quorate.statemachine.store.replica.ReplicaStateMachine;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.wal.apply.SessionLimits;

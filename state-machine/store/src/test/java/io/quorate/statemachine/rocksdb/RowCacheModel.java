@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.replica.ApplyFailedException;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.replica.ApplyFailedException;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.HashRing;
 import io.quorate.wal.log.ApplyResult;

@@ -1,6 +1,6 @@
 package io.quorate.tests.junit;
 
-import io.quorate.statemachine.net.SenderHeader;
+import io.quorate.statemachine.client.net.SenderHeader;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;

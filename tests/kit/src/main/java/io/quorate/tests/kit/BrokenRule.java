@@ -2,8 +2,8 @@ package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.own.StatefulApplication;
-import io.quorate.statemachine.replica.ApplyFailedException;
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.statemachine.store.replica.ApplyFailedException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;

@@ -1,8 +1,8 @@
 package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
-import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.route.MessageSender;
+import io.quorate.statemachine.store.replica.StoredMigration;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.HashRing;
 import io.quorate.wal.apply.BatchSequencer;

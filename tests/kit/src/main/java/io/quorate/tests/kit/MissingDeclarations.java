@@ -2,7 +2,7 @@ package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.own.OwnState;
-import io.quorate.statemachine.replica.NamedKeys;
+import io.quorate.statemachine.store.replica.NamedKeys;
 import io.quorate.wal.log.LogEntry;
 import java.util.Arrays;
 import java.util.Map;

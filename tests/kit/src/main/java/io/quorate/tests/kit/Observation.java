@@ -2,7 +2,7 @@ package io.quorate.tests.kit;
 
 import static io.quorate.tests.kit.GuardedApplication.describe;
 
-import io.quorate.statemachine.replica.StoredMigration;
+import io.quorate.statemachine.store.replica.StoredMigration;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;

@@ -4,7 +4,7 @@ import io.quorate.statemachine.app.ApplyContext;
 import io.quorate.statemachine.app.ForwardingApplication;
 import io.quorate.statemachine.own.OwnState;
 import io.quorate.statemachine.own.StatefulApplication;
-import io.quorate.statemachine.shard.own.OwnStores;
+import io.quorate.statemachine.store.own.OwnStores;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.files.ImmutableFiles;
 import io.quorate.wal.log.ApplyResult;

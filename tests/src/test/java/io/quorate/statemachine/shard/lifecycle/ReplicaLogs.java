@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.LogProgress;
 

@@ -2,11 +2,11 @@ package io.quorate.tests.simulation.salvage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.replica.HeldWrites;
-import io.quorate.statemachine.replica.HeldWrites.Coverage;
-import io.quorate.statemachine.replica.HeldWritesReader;
-import io.quorate.statemachine.replica.LogChain;
-import io.quorate.statemachine.replica.LogRun;
+import io.quorate.statemachine.store.replica.HeldWrites;
+import io.quorate.statemachine.store.replica.HeldWrites.Coverage;
+import io.quorate.statemachine.store.replica.HeldWritesReader;
+import io.quorate.statemachine.store.replica.LogChain;
+import io.quorate.statemachine.store.replica.LogRun;
 import io.quorate.tests.simulation.Simulator;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;

@@ -2,8 +2,8 @@ package io.quorate.tests.simulation.salvage;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.replica.HeldWrites;
-import io.quorate.statemachine.replica.HeldWritesReader;
+import io.quorate.statemachine.store.replica.HeldWrites;
+import io.quorate.statemachine.store.replica.HeldWritesReader;
 import io.quorate.tests.simulation.PatchedBuild;
 import io.quorate.tests.simulation.PatchedBuild.Patch;
 import io.quorate.tests.simulation.Simulator;

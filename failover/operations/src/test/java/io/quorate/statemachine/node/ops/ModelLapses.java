@@ -2,7 +2,7 @@ package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.status.NextAction;
-import io.quorate.statemachine.lineage.core.Neighbors;
+import io.quorate.statemachine.node.lineage.core.Neighbors;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.slot.Slot;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.client.core;
 
-import io.quorate.statemachine.authority.GenerationFloor;
-import io.quorate.statemachine.wire.LeaderHint;
-import io.quorate.statemachine.wire.ServerResponse.Location;
+import io.quorate.statemachine.client.authority.GenerationFloor;
+import io.quorate.statemachine.client.wire.LeaderHint;
+import io.quorate.statemachine.client.wire.ServerResponse.Location;
 import io.quorate.topology.Peer;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Ordering;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.client.core;
 
-import io.quorate.statemachine.wire.LeaderHint;
-import io.quorate.statemachine.wire.ServerResponse.Location;
+import io.quorate.statemachine.client.wire.LeaderHint;
+import io.quorate.statemachine.client.wire.ServerResponse.Location;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.quorate.statemachine.client.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.authority.GenerationFloor;
-import io.quorate.statemachine.wire.ResponseCodec;
-import io.quorate.statemachine.wire.ServerResponse.Location;
+import io.quorate.statemachine.client.authority.GenerationFloor;
+import io.quorate.statemachine.client.wire.ResponseCodec;
+import io.quorate.statemachine.client.wire.ServerResponse.Location;
 import io.quorate.topology.Generation;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.Lsn;

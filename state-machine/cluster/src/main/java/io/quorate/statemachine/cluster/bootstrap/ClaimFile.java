@@ -1,7 +1,7 @@
 package io.quorate.statemachine.cluster.bootstrap;
 
-import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
+import io.quorate.statemachine.store.identity.NodeDirectory;
 import io.quorate.topology.ClusterId;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;

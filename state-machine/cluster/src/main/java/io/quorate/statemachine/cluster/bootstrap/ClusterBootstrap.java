@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.bootstrap;
 
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.cluster.admin.ClusterFounding;
 import io.quorate.statemachine.cluster.admin.KeyClaims;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
@@ -13,10 +14,9 @@ import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
-import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.store.identity.NodeDirectory;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.cluster.controller;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.authority.ClusterFacts;
+import io.quorate.statemachine.client.authority.ClusterFacts;
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.FailoverRecord;

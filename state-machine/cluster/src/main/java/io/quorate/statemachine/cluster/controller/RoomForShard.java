@@ -4,7 +4,7 @@ import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.NodeSpaces;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.shard.health.DiskSpace.Need;
+import io.quorate.statemachine.store.health.DiskSpace.Need;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import java.util.HashMap;

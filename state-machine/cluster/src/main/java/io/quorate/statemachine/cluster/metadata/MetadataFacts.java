@@ -1,8 +1,8 @@
 package io.quorate.statemachine.cluster.metadata;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.authority.ClusterFacts;
-import io.quorate.statemachine.authority.ShardFact;
+import io.quorate.statemachine.client.authority.ClusterFacts;
+import io.quorate.statemachine.client.authority.ShardFact;
 import io.quorate.topology.Generation;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;

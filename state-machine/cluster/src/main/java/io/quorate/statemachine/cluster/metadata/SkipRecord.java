@@ -2,7 +2,7 @@ package io.quorate.statemachine.cluster.metadata;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.shard.apply.SkipMark;
+import io.quorate.statemachine.store.apply.SkipMark;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;

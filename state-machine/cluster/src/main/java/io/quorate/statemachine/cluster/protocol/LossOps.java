@@ -1,9 +1,9 @@
 package io.quorate.statemachine.cluster.protocol;
 
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;

@@ -9,7 +9,7 @@ import io.quorate.statemachine.cluster.protocol.AdminJson.OrEmpty;
 import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
-import io.quorate.statemachine.shard.health.DiskSpace;
+import io.quorate.statemachine.store.health.DiskSpace;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;

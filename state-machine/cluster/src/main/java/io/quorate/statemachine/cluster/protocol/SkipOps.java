@@ -6,7 +6,7 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
-import io.quorate.statemachine.shard.apply.SkipMark;
+import io.quorate.statemachine.store.apply.SkipMark;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;

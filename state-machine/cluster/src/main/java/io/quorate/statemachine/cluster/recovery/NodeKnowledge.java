@@ -1,7 +1,7 @@
 package io.quorate.statemachine.cluster.recovery;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.quorate.statemachine.authority.ClusterFacts;
+import io.quorate.statemachine.client.authority.ClusterFacts;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;

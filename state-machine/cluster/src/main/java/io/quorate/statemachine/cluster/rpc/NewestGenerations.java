@@ -1,6 +1,6 @@
 package io.quorate.statemachine.cluster.rpc;
 
-import io.quorate.statemachine.authority.GenerationFloor;
+import io.quorate.statemachine.client.authority.GenerationFloor;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.topology.Generation;

@@ -2,7 +2,7 @@ package io.quorate.statemachine.cluster.rpc;
 
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.shard.health.DiskSpace;
+import io.quorate.statemachine.store.health.DiskSpace;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.cluster.rpc;
 
 import io.quorate.statemachine.access.PermissionDeniedException;
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.client.core.KnownAddresses;
 import io.quorate.statemachine.cluster.status.NodeStatus;
-import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.service.AdminException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.cluster.rpc;
 
-import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import io.quorate.statemachine.cluster.bootstrap.NodeClaim.Known;
 import io.quorate.statemachine.cluster.bootstrap.NodeClaim.Verdict;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
-import io.quorate.statemachine.identity.NodeDirectory;
+import io.quorate.statemachine.store.identity.NodeDirectory;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;

@@ -8,7 +8,7 @@ import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.NodeSpaces;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.shard.health.DiskSpace;
+import io.quorate.statemachine.store.health.DiskSpace;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.node.check;
 
-import io.quorate.statemachine.tls.FileKeyManager;
-import io.quorate.statemachine.tls.FileTrustManager;
+import io.quorate.statemachine.client.tls.FileKeyManager;
+import io.quorate.statemachine.client.tls.FileTrustManager;
 import java.net.InetAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;

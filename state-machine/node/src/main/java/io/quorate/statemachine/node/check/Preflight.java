@@ -2,8 +2,6 @@ package io.quorate.statemachine.node.check;
 
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
-import io.quorate.statemachine.identity.DataDirectoryException;
-import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.node.watch.OutboxFile;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.GrpcWiring;
@@ -16,6 +14,8 @@ import io.quorate.statemachine.shard.lifecycle.ShardFiles;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.statemachine.store.identity.DataDirectoryException;
+import io.quorate.statemachine.store.identity.NodeDirectory;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ThreadOwner;

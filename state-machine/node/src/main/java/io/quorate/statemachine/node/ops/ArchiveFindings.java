@@ -1,8 +1,8 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.cluster.ship.RunningArchives;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.ship.RunningArchives;
 import io.quorate.wal.archive.ArchiveDamage;
 import java.util.ArrayList;
 import java.util.List;

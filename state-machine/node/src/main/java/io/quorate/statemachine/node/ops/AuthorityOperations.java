@@ -1,16 +1,16 @@
 package io.quorate.statemachine.node.ops;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.statemachine.authority.ClusterFacts;
+import io.quorate.statemachine.client.authority.ClusterFacts;
 import io.quorate.statemachine.cluster.metadata.MetadataFacts;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.NodeAuthority;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;

@@ -1,12 +1,12 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.LossOps;
-import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.replica.outcome.OutcomeDiffersException;
 import io.quorate.statemachine.shard.lifecycle.DifferingReplicas;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.replica.outcome.OutcomeDiffersException;
 import io.quorate.wal.log.Lsn;
 import java.util.HashSet;
 import java.util.Set;

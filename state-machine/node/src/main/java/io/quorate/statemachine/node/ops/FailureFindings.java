@@ -2,8 +2,8 @@ package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.RecentFailures;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.RecentFailures;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Ordering;

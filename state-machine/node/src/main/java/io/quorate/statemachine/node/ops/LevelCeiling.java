@@ -1,7 +1,7 @@
 package io.quorate.statemachine.node.ops;
 
-import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.store.replica.StateCopy;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.CorruptFormatException;

@@ -2,9 +2,9 @@ package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
-import io.quorate.statemachine.identity.NodeIdentity;
-import io.quorate.statemachine.lineage.LineageKeeper;
+import io.quorate.statemachine.node.lineage.LineageKeeper;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.store.identity.NodeIdentity;
 import io.quorate.topology.ClusterId;
 import io.quorate.wal.membership.MembershipService;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.node.ops;
 
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogEntry;

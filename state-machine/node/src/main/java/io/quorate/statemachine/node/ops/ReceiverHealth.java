@@ -1,8 +1,8 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.cluster.ship.ArchiveTarget;
 import io.quorate.statemachine.cluster.status.CopyEvidence;
-import io.quorate.statemachine.host.ShipProgress;
-import io.quorate.statemachine.ship.ArchiveTarget;
+import io.quorate.statemachine.store.hosted.ShipProgress;
 import io.quorate.wal.log.Lsn;
 import java.time.Duration;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
-import io.quorate.statemachine.shard.health.DiskSpace;
-import io.quorate.statemachine.shard.health.DiskSpace.Need;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.store.health.DiskSpace;
+import io.quorate.statemachine.store.health.DiskSpace.Need;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.access.AccessControl;
-import io.quorate.statemachine.authority.ClusterFacts;
-import io.quorate.statemachine.authority.Ruling;
+import io.quorate.statemachine.client.authority.ClusterFacts;
+import io.quorate.statemachine.client.authority.Ruling;
 import io.quorate.statemachine.cluster.controller.RouteOperations;
 import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
@@ -17,13 +17,13 @@ import io.quorate.statemachine.cluster.status.ReportedFinding;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.cluster.status.TransferStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.identity.NodeIdentity;
+import io.quorate.statemachine.node.stripe.StripeKeeper;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.shard.health.HaltedEntry;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
-import io.quorate.statemachine.stripe.StripeKeeper;
+import io.quorate.statemachine.store.health.HaltedEntry;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.identity.NodeIdentity;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;

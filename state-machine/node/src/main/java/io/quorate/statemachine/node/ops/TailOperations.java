@@ -4,9 +4,9 @@ import static io.quorate.statemachine.node.ops.NodeOperations.await;
 
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogSlice;

@@ -2,9 +2,9 @@ package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.ShardTimes;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.ShardTimes;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.time.Duration;

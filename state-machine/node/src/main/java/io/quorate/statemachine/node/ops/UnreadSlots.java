@@ -1,8 +1,8 @@
 package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.SlotStatus;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.SlotStatus;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.Ordering;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.node.watch;
 
-import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;

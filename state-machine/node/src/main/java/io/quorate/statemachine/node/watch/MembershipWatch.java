@@ -2,10 +2,10 @@ package io.quorate.statemachine.node.watch;
 
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.identity.NodeIdentity;
 import io.quorate.wal.engine.MembershipProvider;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.membership.MembershipPreset;

@@ -2,7 +2,7 @@ package io.quorate.statemachine.node.watch;
 
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.ScrubOps;
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.cluster.ship.ArchiveTarget;
 import io.quorate.statemachine.node.ops.LocalNode;
 import io.quorate.statemachine.node.ops.NodeOperations;
 import io.quorate.statemachine.node.ops.NoteKind;
@@ -12,7 +12,7 @@ import io.quorate.statemachine.node.ops.UnrepairedChunks;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
-import io.quorate.statemachine.ship.ArchiveTarget;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;

@@ -1,17 +1,17 @@
 package io.quorate.statemachine.node.watch;
 
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.LossOps;
-import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
-import io.quorate.statemachine.lineage.HostedView;
-import io.quorate.statemachine.lineage.LineageKeeper;
+import io.quorate.statemachine.node.lineage.HostedView;
+import io.quorate.statemachine.node.lineage.LineageKeeper;
 import io.quorate.statemachine.node.ops.LossRecorder;
 import io.quorate.statemachine.node.ops.VersionOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.ShardShipping.PrimaryNews;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Ordering;
@@ -126,7 +126,7 @@ public final class StandbyTakeover implements AutoCloseable {
         idleSinceNanos = now;
     }
 
-    /** @param silence as {@link io.quorate.statemachine.host.ShardShipping#silence} */
+    /** @param silence as {@link io.quorate.statemachine.store.hosted.ShardShipping#silence} */
     boolean isDue(Standing standing, Optional<Duration> silence) {
         boolean complete =
                 standing.standby() && !standing.copying() && standing.history().life() > 0;

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.authority.ClusterFacts;
+import io.quorate.statemachine.client.authority.ClusterFacts;
+import io.quorate.statemachine.client.net.LoopbackPorts;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
@@ -12,7 +13,6 @@ import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.NodeSpaces;
 import io.quorate.statemachine.kv.KvApplication;
-import io.quorate.statemachine.net.LoopbackPorts;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.node.ops.PreloadOperations;

@@ -6,7 +6,7 @@ import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.rocksdb.StallClock;
-import io.quorate.statemachine.shard.health.ShardMetrics;
+import io.quorate.statemachine.store.health.ShardMetrics;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.RejectReason;

@@ -2,9 +2,9 @@ package io.quorate.statemachine.node.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.replica.StateCopy;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;

@@ -2,7 +2,7 @@ package io.quorate.statemachine.node.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.ShipProgress;
+import io.quorate.statemachine.store.hosted.ShipProgress;
 import io.quorate.wal.log.Lsn;
 import java.time.Duration;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.node.ops.RoomFindings.Replica;
-import io.quorate.statemachine.shard.health.DiskSpace;
+import io.quorate.statemachine.store.health.DiskSpace;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
-import io.quorate.statemachine.host.ShardTimes;
+import io.quorate.statemachine.store.hosted.ShardTimes;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.raft.compat;
 
-import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.GroupClosedException;
 import io.quorate.wal.log.MembershipException;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.raft.compat;
 
-import io.quorate.statemachine.transport.PeerEvents;
+import io.quorate.statemachine.shard.transport.PeerEvents;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

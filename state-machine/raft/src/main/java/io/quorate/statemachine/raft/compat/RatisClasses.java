@@ -1,6 +1,6 @@
 package io.quorate.statemachine.raft.compat;
 
-import io.quorate.statemachine.net.library.JarVersions;
+import io.quorate.statemachine.client.net.library.JarVersions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;

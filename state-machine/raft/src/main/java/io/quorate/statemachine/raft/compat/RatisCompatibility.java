@@ -1,8 +1,8 @@
 package io.quorate.statemachine.raft.compat;
 
-import static io.quorate.statemachine.net.RatisVersions.SUPPORTED;
+import static io.quorate.statemachine.client.net.RatisVersions.SUPPORTED;
 
-import io.quorate.statemachine.net.RatisVersions;
+import io.quorate.statemachine.client.net.RatisVersions;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

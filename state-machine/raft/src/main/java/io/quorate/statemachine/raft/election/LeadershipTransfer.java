@@ -1,6 +1,6 @@
 package io.quorate.statemachine.raft.election;
 
-import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.raft.compat.MembershipFailures;
 import io.quorate.statemachine.raft.group.GroupView;
 import io.quorate.statemachine.shard.peer.PeerCalls;

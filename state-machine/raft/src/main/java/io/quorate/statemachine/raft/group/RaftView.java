@@ -134,7 +134,7 @@ public final class RaftView implements GroupView {
 
     /**
      * False while this replica leads but has not yet applied what earlier leaders committed. Ratis says so before {@link
-     * io.quorate.statemachine.shard.apply.GroupEvents#leaderReady}: the last of it may not be in the store yet, but {@link io.quorate.statemachine.shard.apply.AppliedState#clusterTimeMillis} covers it.
+     * io.quorate.statemachine.store.apply.GroupEvents#leaderReady}: the last of it may not be in the store yet, but {@link io.quorate.statemachine.store.apply.AppliedState#clusterTimeMillis} covers it.
      */
     public boolean mayAppend() {
         return open().map(division -> division.getInfo().isLeaderReady()

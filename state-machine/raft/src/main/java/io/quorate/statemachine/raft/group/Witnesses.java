@@ -1,9 +1,9 @@
 package io.quorate.statemachine.raft.group;
 
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
-import io.quorate.statemachine.shard.apply.WitnessStore;
 import io.quorate.statemachine.shard.peer.PeerCalls;
 import io.quorate.statemachine.shard.peer.PeerCalls.LogState;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
+import io.quorate.statemachine.store.apply.WitnessStore;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.raft.replication;
 
 import io.quorate.statemachine.raft.group.RaftView;
-import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.lifecycle.HostContext;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.apply.ReplicaDriver;
 import io.quorate.topology.Peer;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.DurableFiles;

@@ -2,7 +2,7 @@ package io.quorate.statemachine.raft.replication;
 
 import io.quorate.statemachine.raft.compat.RatisDialer;
 import io.quorate.statemachine.raft.sync.RoomRefusal;
-import io.quorate.statemachine.transport.PeerEvents;
+import io.quorate.statemachine.shard.transport.PeerEvents;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.resource.Slowdown;
 import io.quorate.wal.resource.Timeout;

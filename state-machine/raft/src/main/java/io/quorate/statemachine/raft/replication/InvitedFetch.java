@@ -3,7 +3,7 @@ package io.quorate.statemachine.raft.replication;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.raft.replication.Invitation.Reply;
 import io.quorate.statemachine.raft.replication.Invitation.State;
-import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.store.apply.ReplicaDriver;
 import io.quorate.wal.engine.CopyRoom;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.log.VersionRange;

@@ -3,8 +3,8 @@ package io.quorate.statemachine.raft.replication;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.raft.group.RatisNode;
 import io.quorate.statemachine.raft.group.Witnesses;
-import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.health.ReplicaHealth;
 import io.quorate.topology.ShardDescriptor;
 import org.apache.ratis.protocol.RaftGroupId;
 

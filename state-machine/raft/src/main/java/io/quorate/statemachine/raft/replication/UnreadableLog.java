@@ -1,8 +1,8 @@
 package io.quorate.statemachine.raft.replication;
 
-import io.quorate.statemachine.identity.Rebuilding;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.raft.scan.RaftLogScanner;
+import io.quorate.statemachine.store.identity.Rebuilding;
 import io.quorate.wal.log.Lsn;
 import java.nio.file.Path;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.raft.scan;
 
-import io.quorate.statemachine.identity.Rebuilding;
+import io.quorate.statemachine.store.identity.Rebuilding;
 import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import io.quorate.statemachine.raft.sync.LogDirectorySync;
 import io.quorate.statemachine.raft.sync.RaftSync;
 import io.quorate.statemachine.raft.sync.RollbackCheck;
 import io.quorate.statemachine.raft.sync.SnapshotInstallSync;
-import io.quorate.statemachine.shard.apply.ApplyLedger;
+import io.quorate.statemachine.store.apply.ApplyLedger;
 import io.quorate.wal.engine.LogGuard;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import io.quorate.statemachine.raft.scan.ScanReport;
 import io.quorate.statemachine.raft.sync.AppliedBound;
 import io.quorate.statemachine.raft.sync.DirectorySync;
 import io.quorate.statemachine.raft.sync.SnapshotInstallSync;
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.FileLocks;
 import java.io.File;

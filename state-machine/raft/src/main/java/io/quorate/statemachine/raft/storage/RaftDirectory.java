@@ -6,7 +6,7 @@ import io.quorate.statemachine.raft.scan.ScanReport;
 import io.quorate.statemachine.raft.sync.PeerMemory;
 import io.quorate.statemachine.raft.sync.VoteMirror;
 import io.quorate.statemachine.raft.sync.VoteRecord;
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;

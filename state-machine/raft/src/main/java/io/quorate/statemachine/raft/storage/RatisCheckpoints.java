@@ -1,7 +1,7 @@
 package io.quorate.statemachine.raft.storage;
 
 import io.quorate.statemachine.raft.sync.FetchedSnapshot;
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
 import io.quorate.wal.engine.StateCheckpoint;
 import java.io.File;
 import java.io.IOException;

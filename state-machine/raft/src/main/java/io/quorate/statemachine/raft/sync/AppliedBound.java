@@ -1,6 +1,6 @@
 package io.quorate.statemachine.raft.sync;
 
-import io.quorate.statemachine.shard.apply.MachineBoot;
+import io.quorate.statemachine.store.apply.MachineBoot;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;

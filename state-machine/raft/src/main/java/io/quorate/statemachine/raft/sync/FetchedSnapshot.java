@@ -1,6 +1,6 @@
 package io.quorate.statemachine.raft.sync;
 
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
 import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;

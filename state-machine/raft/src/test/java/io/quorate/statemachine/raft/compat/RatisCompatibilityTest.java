@@ -2,15 +2,15 @@ package io.quorate.statemachine.raft.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.net.RatisVersions;
+import io.quorate.statemachine.client.net.RatisVersions;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.raft.QuorateStateMachine;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.raft.TestEntries;
 import io.quorate.statemachine.raft.node.RaftNode;
-import io.quorate.statemachine.shard.apply.WitnessStore;
 import io.quorate.statemachine.shard.period.Periods;
+import io.quorate.statemachine.store.apply.WitnessStore;
 import io.quorate.wal.resource.HeapShares;
 import java.io.File;
 import java.io.IOException;

@@ -3,11 +3,11 @@ package io.quorate.statemachine.raft.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.raft.group.TestGroup;
-import io.quorate.statemachine.shard.batch.PendingAppend;
-import io.quorate.statemachine.shard.batch.RaftBatcher;
-import io.quorate.statemachine.shard.batch.SubmissionTurns;
-import io.quorate.statemachine.shard.batch.WriteLimits;
 import io.quorate.statemachine.shard.peer.PeerCalls;
+import io.quorate.statemachine.store.batch.PendingAppend;
+import io.quorate.statemachine.store.batch.RaftBatcher;
+import io.quorate.statemachine.store.batch.SubmissionTurns;
+import io.quorate.statemachine.store.batch.WriteLimits;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.wal.log.Bytes;

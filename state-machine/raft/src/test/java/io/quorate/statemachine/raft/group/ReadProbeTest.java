@@ -3,10 +3,10 @@ package io.quorate.statemachine.raft.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.concurrent.DeferredWakeups;
-import io.quorate.statemachine.concurrent.SharedRounds;
-import io.quorate.statemachine.shard.health.ShardMetrics;
+import io.quorate.statemachine.client.concurrent.DeferredWakeups;
+import io.quorate.statemachine.client.concurrent.SharedRounds;
 import io.quorate.statemachine.shard.peer.PeerCalls;
+import io.quorate.statemachine.store.health.ShardMetrics;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.raft.node;
 
-import io.quorate.statemachine.net.LoopbackPorts;
+import io.quorate.statemachine.client.net.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

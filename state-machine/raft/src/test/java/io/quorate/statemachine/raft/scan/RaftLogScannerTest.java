@@ -8,7 +8,7 @@ import io.quorate.statemachine.raft.node.RaftNode;
 import io.quorate.statemachine.raft.storage.RaftDirectory;
 import io.quorate.statemachine.raft.sync.CommittedFloor;
 import io.quorate.statemachine.raft.sync.PeerMemory;
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
 import io.quorate.wal.io.DiskErrors;
 import java.io.IOException;
 import java.nio.file.Files;

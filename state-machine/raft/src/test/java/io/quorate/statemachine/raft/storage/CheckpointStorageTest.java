@@ -2,7 +2,7 @@ package io.quorate.statemachine.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.address;
 
-import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.net.NodeAddress;
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
+import io.quorate.statemachine.client.net.NodeAddress;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.address;
 
-import io.quorate.statemachine.identity.DataDirectoryException;
+import io.quorate.statemachine.store.identity.DataDirectoryException;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.address;
 
-import io.quorate.statemachine.authority.ClusterFacts;
-import io.quorate.statemachine.authority.FactsCodec;
+import io.quorate.statemachine.client.authority.ClusterFacts;
+import io.quorate.statemachine.client.authority.FactsCodec;
 import io.quorate.topology.Generation;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.codec.Decoder;

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard.address;
 
-import io.quorate.statemachine.authority.ClusterFacts;
-import io.quorate.statemachine.authority.FactsCodec;
-import io.quorate.statemachine.identity.DataDirectoryException;
+import io.quorate.statemachine.client.authority.ClusterFacts;
+import io.quorate.statemachine.client.authority.FactsCodec;
+import io.quorate.statemachine.store.identity.DataDirectoryException;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.statemachine.replica.LogRun;
+import io.quorate.statemachine.store.replica.LogRun;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.io.DurableFiles;

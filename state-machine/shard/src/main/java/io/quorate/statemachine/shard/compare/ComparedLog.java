@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.statemachine.replica.LogChain;
-import io.quorate.statemachine.replica.LogRun;
-import io.quorate.statemachine.shard.apply.ChainListener;
+import io.quorate.statemachine.store.apply.ChainListener;
+import io.quorate.statemachine.store.replica.LogChain;
+import io.quorate.statemachine.store.replica.LogRun;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.ConsensusGroup;

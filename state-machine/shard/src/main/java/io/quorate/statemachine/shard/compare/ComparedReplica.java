@@ -1,13 +1,13 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.replica.outcome.OutcomeCheck;
-import io.quorate.statemachine.shard.apply.Confirmations;
-import io.quorate.statemachine.shard.apply.StatePins;
-import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.period.Bookmark;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
+import io.quorate.statemachine.store.apply.Confirmations;
+import io.quorate.statemachine.store.apply.StatePins;
+import io.quorate.statemachine.store.health.ReplicaHealth;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.replica.outcome.OutcomeCheck;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.FairPool;
 import io.quorate.wal.engine.MultiMasterGroup;

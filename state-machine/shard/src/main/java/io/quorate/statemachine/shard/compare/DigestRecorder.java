@@ -1,9 +1,9 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.statemachine.replica.outcome.RecordedState;
-import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.apply.StatePins;
 import io.quorate.statemachine.shard.period.Bookmark;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.apply.StatePins;
+import io.quorate.statemachine.store.replica.outcome.RecordedState;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.UnsupportedVersionException;
 import io.quorate.wal.ship.OutcomeDigest;

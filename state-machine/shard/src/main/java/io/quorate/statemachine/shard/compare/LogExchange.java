@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.statemachine.replica.LogChain;
+import io.quorate.statemachine.store.replica.LogChain;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.statemachine.replica.LogChain;
-import io.quorate.statemachine.replica.LogRun;
+import io.quorate.statemachine.store.replica.LogChain;
+import io.quorate.statemachine.store.replica.LogRun;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import java.util.List;

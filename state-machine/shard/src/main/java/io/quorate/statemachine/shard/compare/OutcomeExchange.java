@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.statemachine.replica.outcome.BatchOutcome;
-import io.quorate.statemachine.replica.outcome.OutcomeCheck;
-import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.store.apply.ReplicaDriver;
+import io.quorate.statemachine.store.replica.outcome.BatchOutcome;
+import io.quorate.statemachine.store.replica.outcome.OutcomeCheck;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.codec.Decoder;

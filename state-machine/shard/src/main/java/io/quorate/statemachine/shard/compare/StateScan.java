@@ -1,9 +1,9 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.statemachine.shard.apply.StatePins;
 import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.RowDigest;
+import io.quorate.statemachine.store.apply.StatePins;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.engine.MultiMasterGroup;

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.statemachine.shard.apply.StateReader;
-import io.quorate.statemachine.shard.own.OwnStateStore;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.statemachine.store.apply.StateReader;
+import io.quorate.statemachine.store.own.OwnStateStore;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.codec.Decoder;

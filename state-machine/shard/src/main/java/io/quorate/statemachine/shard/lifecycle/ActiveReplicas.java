@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.shard.lifecycle.ReplicaState.Event;
 import io.quorate.statemachine.shard.lifecycle.ServedReplicas.Served;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.wal.log.LogStatus;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.rocksdb.CheckpointFiles;
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.period.Bookmark;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.io.LinkedTrees;

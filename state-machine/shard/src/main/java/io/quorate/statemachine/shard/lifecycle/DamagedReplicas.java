@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.authority.ClusterFacts;
-import io.quorate.statemachine.authority.ShardFact;
+import io.quorate.statemachine.client.authority.ClusterFacts;
+import io.quorate.statemachine.client.authority.ShardFact;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.statemachine.shard.salvage.Warrant;
 import io.quorate.topology.Peer;

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.replica.HeldWrites;
-import io.quorate.statemachine.replica.LogChain;
 import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.statemachine.shard.salvage.Warrant;
+import io.quorate.statemachine.store.replica.HeldWrites;
+import io.quorate.statemachine.store.replica.LogChain;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;

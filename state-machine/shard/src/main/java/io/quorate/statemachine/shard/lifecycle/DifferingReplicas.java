@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.replica.outcome.OutcomeDiffersException;
-import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.lifecycle.ServedReplicas.Served;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.replica.outcome.OutcomeDiffersException;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;

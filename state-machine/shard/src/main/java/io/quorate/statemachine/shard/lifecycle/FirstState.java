@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
 import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;

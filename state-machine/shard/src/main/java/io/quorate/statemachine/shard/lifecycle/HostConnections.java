@@ -1,13 +1,13 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.statemachine.shard.peer.PeerRecipientCheck;
-import io.quorate.statemachine.transport.ControlStreams;
-import io.quorate.statemachine.transport.EngineTransport;
-import io.quorate.statemachine.transport.PolledTransport;
+import io.quorate.statemachine.shard.transport.ControlStreams;
+import io.quorate.statemachine.shard.transport.EngineTransport;
+import io.quorate.statemachine.shard.transport.PolledTransport;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.time.Duration;

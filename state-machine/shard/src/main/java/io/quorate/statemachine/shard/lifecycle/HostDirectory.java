@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * data directory
  *   shards/NAME.shard      what is served here ({@link ShardFile})
  *   IDLE                   the idle time of each shard ({@link IdleTimeFile})
- *   shards/GROUP.marks     entries of it that are held or skipped ({@link io.quorate.statemachine.shard.apply.EntryMarks})
+ *   shards/GROUP.marks     entries of it that are held or skipped ({@link io.quorate.statemachine.store.apply.EntryMarks})
  *   shards/GROUP.applied   the newest applied batch; GROUP.differs marks a disputed state ({@link ReplicaComparisons})
  *   shards/GROUP.scrub     the last file that an unfinished scrub has read ({@link CheckpointScrub})
  *   shards/NAME.damaged    why a replica awaits its repair; NAME.aside: why it is being set aside ({@link DamageRecords})

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.shard.apply.AbsenceRule;
-import io.quorate.statemachine.shard.health.DiskGuard;
+import io.quorate.statemachine.store.apply.AbsenceRule;
+import io.quorate.statemachine.store.health.DiskGuard;
 import io.quorate.wal.engine.TransferBudget;
 import io.quorate.wal.resource.HeapShares;
 import java.util.List;

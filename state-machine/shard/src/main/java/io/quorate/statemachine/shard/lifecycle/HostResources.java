@@ -1,14 +1,14 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.rocksdb.IdleStores;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.ServingGate;
 import io.quorate.statemachine.shard.address.AddressBook;
-import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
-import io.quorate.statemachine.transport.EngineTransport;
+import io.quorate.statemachine.shard.transport.EngineTransport;
+import io.quorate.statemachine.store.health.DiskGuard;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.TransferBudget;

@@ -2,10 +2,10 @@ package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.shard.address.AddressExchange;
-import io.quorate.statemachine.shard.apply.KeptLog;
-import io.quorate.statemachine.shard.apply.WitnessStore;
-import io.quorate.statemachine.shard.batch.WriteLimits;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.statemachine.store.apply.KeptLog;
+import io.quorate.statemachine.store.apply.WitnessStore;
+import io.quorate.statemachine.store.batch.WriteLimits;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;

@@ -1,14 +1,14 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.ManagedShard;
 import io.quorate.statemachine.shard.NodeExecutors;
-import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.apply.CheckpointSchedule;
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
-import io.quorate.statemachine.shard.apply.StoreUpkeep;
-import io.quorate.statemachine.shard.health.DiskGuard;
-import io.quorate.statemachine.shard.health.DiskSpace;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.apply.CheckpointSchedule;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
+import io.quorate.statemachine.store.apply.StoreUpkeep;
+import io.quorate.statemachine.store.health.DiskGuard;
+import io.quorate.statemachine.store.health.DiskSpace;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;

@@ -1,12 +1,12 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.shard.address.FactExchange;
-import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.peer.IdleReading;
 import io.quorate.statemachine.shard.write.ShardTime;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.health.DiskGuard;
 import io.quorate.wal.engine.Ticker;
 import java.util.HashMap;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.app.Application;
-import io.quorate.statemachine.replica.HeldWrites;
-import io.quorate.statemachine.replica.HeldWritesReader;
-import io.quorate.statemachine.replica.LogChain;
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.statemachine.shard.salvage.ReplicaCopy;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
+import io.quorate.statemachine.store.replica.HeldWrites;
+import io.quorate.statemachine.store.replica.HeldWritesReader;
+import io.quorate.statemachine.store.replica.LogChain;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ClosedGroup;
 import io.quorate.wal.engine.ConsensusEngine;

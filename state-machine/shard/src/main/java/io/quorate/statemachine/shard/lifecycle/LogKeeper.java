@@ -1,11 +1,11 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.shard.NodeContext;
-import io.quorate.statemachine.shard.apply.AbsenceRule;
-import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.apply.KeptLog;
-import io.quorate.statemachine.shard.apply.ReplicaDriver;
-import io.quorate.statemachine.shard.health.LogDemand;
+import io.quorate.statemachine.store.apply.AbsenceRule;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.apply.KeptLog;
+import io.quorate.statemachine.store.apply.ReplicaDriver;
+import io.quorate.statemachine.store.health.LogDemand;
 import io.quorate.topology.Peer;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.LogProgress;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.replica.LogChain;
+import io.quorate.statemachine.store.replica.LogChain;
 import io.quorate.topology.Generation;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;

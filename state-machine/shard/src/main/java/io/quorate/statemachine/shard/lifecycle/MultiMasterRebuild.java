@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;

@@ -1,15 +1,15 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.authority.ClusterFacts;
-import io.quorate.statemachine.authority.LocalReplica;
-import io.quorate.statemachine.authority.Ruling;
-import io.quorate.statemachine.authority.ShardFact;
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.client.authority.ClusterFacts;
+import io.quorate.statemachine.client.authority.LocalReplica;
+import io.quorate.statemachine.client.authority.Ruling;
+import io.quorate.statemachine.client.authority.ShardFact;
 import io.quorate.statemachine.shard.ServingGate;
 import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.address.FactExchange;
 import io.quorate.statemachine.shard.address.FactStore;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;

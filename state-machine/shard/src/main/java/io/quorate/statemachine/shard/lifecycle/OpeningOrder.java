@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.concurrent.ParallelSteps;
+import io.quorate.statemachine.client.concurrent.ParallelSteps;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.apply.StateFacts;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.apply.StateFacts;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.stripe.StripedObjects.Listing;
 

@@ -1,19 +1,19 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.app.Application;
-import io.quorate.statemachine.concurrent.SharedUse;
-import io.quorate.statemachine.replica.EntryJournal;
-import io.quorate.statemachine.replica.EntryVerdicts;
-import io.quorate.statemachine.replica.LogBeginning;
-import io.quorate.statemachine.replica.ReplicaStateMachine;
-import io.quorate.statemachine.replica.StateCopy;
-import io.quorate.statemachine.replica.outcome.OutcomeDiffersException;
+import io.quorate.statemachine.client.concurrent.SharedUse;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.replica.EntryJournal;
+import io.quorate.statemachine.store.replica.EntryVerdicts;
+import io.quorate.statemachine.store.replica.LogBeginning;
+import io.quorate.statemachine.store.replica.ReplicaStateMachine;
+import io.quorate.statemachine.store.replica.StateCopy;
+import io.quorate.statemachine.store.replica.outcome.OutcomeDiffersException;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.log.AppendOutcome;

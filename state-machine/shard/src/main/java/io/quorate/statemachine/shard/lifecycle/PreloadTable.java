@@ -1,10 +1,10 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.app.Application;
-import io.quorate.statemachine.shard.health.DiskGuard;
-import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.statemachine.store.health.DiskGuard;
+import io.quorate.statemachine.store.own.OwnStores;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.LogVersions;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
-import io.quorate.statemachine.shard.apply.EntryMarks;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
+import io.quorate.statemachine.store.apply.EntryMarks;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.shard.health.DiskSpace;
-import io.quorate.statemachine.shard.health.DiskSpace.Need;
+import io.quorate.statemachine.store.health.DiskSpace;
+import io.quorate.statemachine.store.health.DiskSpace.Need;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.recovery.LogSalvage;

@@ -3,10 +3,10 @@ package io.quorate.statemachine.shard.lifecycle;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.app.MigrationStage;
-import io.quorate.statemachine.host.ShardApplication;
-import io.quorate.statemachine.replica.NamedKeys;
-import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.write.ShardAppends;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.hosted.ShardApplication;
+import io.quorate.statemachine.store.replica.NamedKeys;
 import io.quorate.wal.log.Lsn;
 import java.util.Optional;
 

@@ -1,18 +1,18 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.shard.NodeContext;
-import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.apply.CheckpointSchedule;
-import io.quorate.statemachine.shard.apply.EntryMarks;
-import io.quorate.statemachine.shard.apply.EntrySkips;
-import io.quorate.statemachine.shard.apply.KeptLog;
-import io.quorate.statemachine.shard.apply.ReplicaDriver;
-import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.log.CommittedLog;
 import io.quorate.statemachine.shard.log.MissingEntries;
 import io.quorate.statemachine.shard.log.SlotSegments;
 import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.apply.CheckpointSchedule;
+import io.quorate.statemachine.store.apply.EntryMarks;
+import io.quorate.statemachine.store.apply.EntrySkips;
+import io.quorate.statemachine.store.apply.KeptLog;
+import io.quorate.statemachine.store.apply.ReplicaDriver;
+import io.quorate.statemachine.store.health.ReplicaHealth;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusGroup;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.lifecycle.ReplicaState.Mark;
+import io.quorate.statemachine.store.health.DiskGuard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.files.FileCheckpoint;
 import io.quorate.wal.io.DiskErrors;

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.period.Bookmark;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusEngine;

@@ -1,11 +1,11 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.shard.apply.CheckpointSchedule;
-import io.quorate.statemachine.shard.apply.EntrySkips;
-import io.quorate.statemachine.shard.apply.ReplicaDriver;
-import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.statemachine.store.apply.CheckpointSchedule;
+import io.quorate.statemachine.store.apply.EntrySkips;
+import io.quorate.statemachine.store.apply.ReplicaDriver;
+import io.quorate.statemachine.store.health.ReplicaHealth;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.shard.ShardContext;
-import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateDigest;
+import io.quorate.statemachine.store.apply.ReplicaDriver;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,12 +41,12 @@ final class ShardCheckpoints {
                 .backgroundLane("a digest", shard.descriptor().shard());
     }
 
-    /** As {@link io.quorate.statemachine.host.ManagedShard#digest}. */
+    /** As {@link io.quorate.statemachine.store.hosted.ManagedShard#digest}. */
     CompletableFuture<StateDigest> digest() {
         return CompletableFuture.supplyAsync(shard.state().reader()::digest, digests);
     }
 
-    /** As {@link io.quorate.statemachine.host.ManagedShard#checkpoint}. */
+    /** As {@link io.quorate.statemachine.store.hosted.ManagedShard#checkpoint}. */
     CompletableFuture<Lsn> make(Duration timeout) {
         return shard.group()
                 .prepareCheckpoint()

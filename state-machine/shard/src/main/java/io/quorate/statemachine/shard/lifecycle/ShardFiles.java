@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.StateCheckpoint;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.ManagedShard;
-import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.own.StatefulApplication;
 import io.quorate.statemachine.rocksdb.IdleStores;
 import io.quorate.statemachine.shard.NodeContext;
@@ -9,19 +7,21 @@ import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.address.SharedFiles;
-import io.quorate.statemachine.shard.apply.ReplicaDriver;
-import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.statemachine.shard.compare.ReplicaComparisons;
-import io.quorate.statemachine.shard.health.DiskGuard;
-import io.quorate.statemachine.shard.health.HaltedEntry;
-import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
-import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.statemachine.shard.salvage.Warrant;
+import io.quorate.statemachine.store.apply.ReplicaDriver;
+import io.quorate.statemachine.store.apply.SkipMark;
+import io.quorate.statemachine.store.health.DiskGuard;
+import io.quorate.statemachine.store.health.HaltedEntry;
+import io.quorate.statemachine.store.health.ReplicaHealth;
+import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.ShardDirectory;
+import io.quorate.statemachine.store.own.OwnStores;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -343,7 +343,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
      * Promises durably that this replica does nothing with an entry until {@link #settleEntry}.
      *
      * @return the entry at which its application halted it, if any
-     * @throws io.quorate.statemachine.shard.apply.SkipRefusedException
+     * @throws io.quorate.statemachine.store.apply.SkipRefusedException
      *     if the entry may have been applied here, or the shard is not served here
      */
     public Optional<HaltedEntry> holdEntry(UUID group, Lsn lsn, int attempt) throws IOException {
@@ -368,7 +368,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     /**
      * Stores the decision on an entry, and lets a replica that was halted at it continue; may be repeated.
      *
-     * @throws io.quorate.statemachine.shard.apply.SkipRefusedException
+     * @throws io.quorate.statemachine.store.apply.SkipRefusedException
      *     if the entry was applied here although it is to be skipped; the replica is halted permanently
      */
     public void settleEntry(UUID group, SkipMark mark) throws IOException {

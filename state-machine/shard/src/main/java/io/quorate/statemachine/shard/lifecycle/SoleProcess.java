@@ -1,7 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.identity.DataDirectoryException;
+import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.address.AddressExchange;
@@ -9,6 +8,7 @@ import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.statemachine.shard.peer.IdentityWatch;
 import io.quorate.statemachine.shard.peer.PeerMessage;
 import io.quorate.statemachine.shard.period.Periods;
+import io.quorate.statemachine.store.identity.DataDirectoryException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;

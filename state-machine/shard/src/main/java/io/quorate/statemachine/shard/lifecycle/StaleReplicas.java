@@ -1,11 +1,11 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.authority.ClusterFacts;
-import io.quorate.statemachine.authority.Ruling;
-import io.quorate.statemachine.concurrent.Completions;
-import io.quorate.statemachine.host.ManagedShard;
+import io.quorate.statemachine.client.authority.ClusterFacts;
+import io.quorate.statemachine.client.authority.Ruling;
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.salvage.Warrant;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.log.MembershipException;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.shard.ShardContext;
-import io.quorate.statemachine.shard.health.ProgressWatch;
-import io.quorate.statemachine.shard.health.ProgressWatch.Standstill;
-import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.statemachine.store.health.ProgressWatch;
+import io.quorate.statemachine.store.health.ProgressWatch.Standstill;
+import io.quorate.statemachine.store.health.ReplicaHealth;
 import io.quorate.topology.Role;
 import io.quorate.wal.engine.LogProgress;
 import io.quorate.wal.resource.Slowdown;

@@ -1,12 +1,12 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.replica.EntryJournal;
-import io.quorate.statemachine.replica.LogBeginning;
-import io.quorate.statemachine.replica.ReplicaStateMachine;
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
-import io.quorate.statemachine.shard.apply.EntryMarks;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
+import io.quorate.statemachine.store.apply.EntryMarks;
+import io.quorate.statemachine.store.replica.EntryJournal;
+import io.quorate.statemachine.store.replica.LogBeginning;
+import io.quorate.statemachine.store.replica.ReplicaStateMachine;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.apply.SessionLimits;

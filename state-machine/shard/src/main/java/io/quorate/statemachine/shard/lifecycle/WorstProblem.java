@@ -1,9 +1,9 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.shard.ShardContext;
-import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.log.CommittedLog;
 import io.quorate.statemachine.shard.write.TimerFiring;
+import io.quorate.statemachine.store.health.DiskGuard;
 import io.quorate.topology.Peer;
 import io.quorate.wal.log.ReplicaProblem;
 import java.util.List;

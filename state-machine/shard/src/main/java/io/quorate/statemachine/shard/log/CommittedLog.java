@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.log;
 
-import io.quorate.statemachine.concurrent.SerialWork;
-import io.quorate.statemachine.shard.apply.SlotJournal;
+import io.quorate.statemachine.client.concurrent.SerialWork;
+import io.quorate.statemachine.store.apply.SlotJournal;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotNeed;

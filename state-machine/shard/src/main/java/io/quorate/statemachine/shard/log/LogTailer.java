@@ -1,10 +1,10 @@
 package io.quorate.statemachine.shard.log;
 
-import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.apply.LsnIndex;
-import io.quorate.statemachine.shard.apply.StateReader;
-import io.quorate.statemachine.shard.apply.WitnessStore;
 import io.quorate.statemachine.store.Position;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.apply.LsnIndex;
+import io.quorate.statemachine.store.apply.StateReader;
+import io.quorate.statemachine.store.apply.WitnessStore;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.ConsensusGroup;

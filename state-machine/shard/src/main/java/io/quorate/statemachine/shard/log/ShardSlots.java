@@ -1,9 +1,9 @@
 package io.quorate.statemachine.shard.log;
 
-import io.quorate.statemachine.host.SlotStatus;
-import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.health.ShardMetrics;
 import io.quorate.statemachine.shard.write.SystemAppends;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.health.ShardMetrics;
+import io.quorate.statemachine.store.hosted.SlotStatus;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.log;
 
 import com.codahale.metrics.Timer;
-import io.quorate.statemachine.metrics.BucketTimer;
+import io.quorate.statemachine.store.metrics.BucketTimer;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.io.Directory;

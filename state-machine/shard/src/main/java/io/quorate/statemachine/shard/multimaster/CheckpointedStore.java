@@ -1,12 +1,7 @@
 package io.quorate.statemachine.shard.multimaster;
 
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.concurrent.SharedUse;
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
-import io.quorate.statemachine.shard.apply.StatePins;
-import io.quorate.statemachine.shard.apply.StoreUpkeep;
-import io.quorate.statemachine.shard.health.DiskGuard;
-import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.statemachine.client.concurrent.SharedUse;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
@@ -14,6 +9,11 @@ import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
+import io.quorate.statemachine.store.apply.StatePins;
+import io.quorate.statemachine.store.apply.StoreUpkeep;
+import io.quorate.statemachine.store.health.DiskGuard;
+import io.quorate.statemachine.store.health.ReplicaHealth;
 import io.quorate.wal.engine.CopyRoom;
 import io.quorate.wal.engine.ReplicaStore;
 import io.quorate.wal.engine.StateCheckpoint;

@@ -1,11 +1,11 @@
 package io.quorate.statemachine.shard.multimaster;
 
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.shard.apply.StatePins;
-import io.quorate.statemachine.shard.own.OwnSnapshot;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateSnapshot;
+import io.quorate.statemachine.store.apply.StatePins;
+import io.quorate.statemachine.store.own.OwnSnapshot;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.ship.ShippedState;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard.peer;
 
-import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.shard.address.AddressBook;
-import io.quorate.statemachine.transport.ControlStreams;
+import io.quorate.statemachine.shard.transport.ControlStreams;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.Peer;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.read;
 
-import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
+import io.quorate.statemachine.store.hosted.ShardShipping.PrimaryNews;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.Freshness;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.read;
 
-import io.quorate.statemachine.concurrent.DeferredWakeups;
+import io.quorate.statemachine.client.concurrent.DeferredWakeups;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.topology.ShardId;

@@ -1,14 +1,14 @@
 package io.quorate.statemachine.shard.read;
 
-import io.quorate.statemachine.concurrent.Completions;
-import io.quorate.statemachine.concurrent.DeferredWakeups;
-import io.quorate.statemachine.concurrent.SharedRounds;
+import io.quorate.statemachine.client.concurrent.Completions;
+import io.quorate.statemachine.client.concurrent.DeferredWakeups;
+import io.quorate.statemachine.client.concurrent.SharedRounds;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.shard.LeaseGate;
 import io.quorate.statemachine.shard.ShardContext;
-import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.apply.StateReader;
-import io.quorate.statemachine.shard.apply.WitnessStore;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.apply.StateReader;
+import io.quorate.statemachine.store.apply.WitnessStore;
 import io.quorate.topology.Peer;
 import io.quorate.wal.engine.ThreadWatch;
 import io.quorate.wal.engine.Work;
@@ -64,7 +64,7 @@ public final class ShardReads {
                 shard.descriptor().shard(), state.reader()::query, shard.node().executors());
     }
 
-    /** As {@link io.quorate.statemachine.host.ManagedShard#query}. */
+    /** As {@link io.quorate.statemachine.store.hosted.ManagedShard#query}. */
     public CompletableFuture<QueryResult> query(Bytes query, ReadConsistency consistency, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         CompletableFuture<QueryResult> answer = new CompletableFuture<>();

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard.salvage;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.statemachine.replica.HeldWrites;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.statemachine.store.replica.HeldWrites;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.io.DurableFiles;

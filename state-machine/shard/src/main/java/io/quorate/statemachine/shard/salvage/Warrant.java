@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.salvage;
 
-import io.quorate.statemachine.replica.HeldWrites;
-import io.quorate.statemachine.replica.LogChain;
+import io.quorate.statemachine.store.replica.HeldWrites;
+import io.quorate.statemachine.store.replica.LogChain;
 import java.util.Optional;
 
 /**

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.shard.standby;
 
-import io.quorate.statemachine.host.ShardShipping;
-import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.apply.StateFacts;
 import io.quorate.statemachine.shard.log.LogTailer;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.apply.StateFacts;
+import io.quorate.statemachine.store.hosted.ShardShipping;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogTruncatedException;
 import io.quorate.wal.log.Lsn;

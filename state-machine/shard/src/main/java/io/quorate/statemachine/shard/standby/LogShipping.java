@@ -1,18 +1,18 @@
 package io.quorate.statemachine.shard.standby;
 
-import io.quorate.statemachine.host.ShardFencing;
-import io.quorate.statemachine.host.ShardShipping;
-import io.quorate.statemachine.host.ShipProgress;
-import io.quorate.statemachine.replica.StateCopy;
-import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.shard.ShardContext;
-import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.health.ShardMetrics;
 import io.quorate.statemachine.shard.log.LogTailer;
 import io.quorate.statemachine.shard.log.ShardSlots;
 import io.quorate.statemachine.shard.read.PrimaryWatch;
 import io.quorate.statemachine.shard.write.ShardAppends;
 import io.quorate.statemachine.shard.write.SystemAppends;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.health.ShardMetrics;
+import io.quorate.statemachine.store.hosted.ShardFencing;
+import io.quorate.statemachine.store.hosted.ShardShipping;
+import io.quorate.statemachine.store.hosted.ShipProgress;
+import io.quorate.statemachine.store.replica.StateCopy;
+import io.quorate.statemachine.store.replica.StoredTimers;
 import io.quorate.topology.Peer;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.log.AppendOutcome;

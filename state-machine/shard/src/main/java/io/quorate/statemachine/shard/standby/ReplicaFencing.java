@@ -1,11 +1,11 @@
 package io.quorate.statemachine.shard.standby;
 
-import io.quorate.statemachine.host.ShardFencing;
-import io.quorate.statemachine.shard.health.ShardMetrics;
 import io.quorate.statemachine.shard.read.PrimaryWatch;
 import io.quorate.statemachine.shard.read.ShardReads;
 import io.quorate.statemachine.shard.write.ShardAppends;
 import io.quorate.statemachine.shard.write.SystemAppends;
+import io.quorate.statemachine.store.health.ShardMetrics;
+import io.quorate.statemachine.store.hosted.ShardFencing;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.EntryKind;

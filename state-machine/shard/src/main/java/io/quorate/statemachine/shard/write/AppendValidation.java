@@ -1,12 +1,12 @@
 package io.quorate.statemachine.shard.write;
 
-import static io.quorate.statemachine.shard.batch.PendingAppend.SEND_AGAIN;
+import static io.quorate.statemachine.store.batch.PendingAppend.SEND_AGAIN;
 
-import io.quorate.statemachine.replica.NamedKeys;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.ShardContext;
-import io.quorate.statemachine.shard.batch.PendingAppend;
-import io.quorate.statemachine.shard.batch.RaftBatcher;
+import io.quorate.statemachine.store.batch.PendingAppend;
+import io.quorate.statemachine.store.batch.RaftBatcher;
+import io.quorate.statemachine.store.replica.NamedKeys;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogRecord;

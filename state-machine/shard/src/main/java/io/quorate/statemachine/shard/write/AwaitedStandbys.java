@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.write;
 
-import io.quorate.statemachine.concurrent.Watermark;
-import io.quorate.statemachine.shard.batch.PendingAppend;
+import io.quorate.statemachine.client.concurrent.Watermark;
+import io.quorate.statemachine.store.batch.PendingAppend;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Lsn;

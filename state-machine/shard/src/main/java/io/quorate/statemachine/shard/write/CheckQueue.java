@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.write;
 
-import io.quorate.statemachine.shard.batch.PendingAppend;
-import io.quorate.statemachine.shard.batch.WriteLimits;
+import io.quorate.statemachine.store.batch.PendingAppend;
+import io.quorate.statemachine.store.batch.WriteLimits;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.RejectReason;
 import java.util.ArrayDeque;

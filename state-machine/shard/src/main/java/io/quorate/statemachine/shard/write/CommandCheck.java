@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard.write;
 
 import io.quorate.statemachine.app.Application;
-import io.quorate.statemachine.replica.NamedKeys;
-import io.quorate.statemachine.shard.apply.RequestFailures;
+import io.quorate.statemachine.store.apply.RequestFailures;
+import io.quorate.statemachine.store.replica.NamedKeys;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;

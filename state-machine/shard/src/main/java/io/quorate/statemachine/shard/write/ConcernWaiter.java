@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.write;
 
-import io.quorate.statemachine.shard.batch.PendingAppend;
+import io.quorate.statemachine.store.batch.PendingAppend;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.quorum.QuorumRule;

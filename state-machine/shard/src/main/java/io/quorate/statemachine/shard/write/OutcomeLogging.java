@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.write;
 
-import io.quorate.statemachine.replica.outcome.OutcomeCheck;
 import io.quorate.statemachine.shard.ShardContext;
+import io.quorate.statemachine.store.replica.outcome.OutcomeCheck;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 

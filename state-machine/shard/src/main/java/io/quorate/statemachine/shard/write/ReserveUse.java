@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.write;
 
-import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.shard.ShardContext;
+import io.quorate.statemachine.store.replica.StoredMigration;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.Work;
 import io.quorate.wal.log.Bytes;

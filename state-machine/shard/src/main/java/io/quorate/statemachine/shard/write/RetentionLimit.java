@@ -1,7 +1,7 @@
 package io.quorate.statemachine.shard.write;
 
 import io.quorate.statemachine.shard.ShardContext;
-import io.quorate.statemachine.shard.health.DiskGuard;
+import io.quorate.statemachine.store.health.DiskGuard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;

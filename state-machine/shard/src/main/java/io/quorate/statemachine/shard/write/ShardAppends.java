@@ -1,17 +1,17 @@
 package io.quorate.statemachine.shard.write;
 
 import io.quorate.statemachine.host.AppendListener;
-import io.quorate.statemachine.host.ShardTimes;
-import io.quorate.statemachine.replica.KvOwnership;
-import io.quorate.statemachine.replica.StoredMigration;
-import io.quorate.statemachine.replica.StoredWallClock;
-import io.quorate.statemachine.replica.outcome.OutcomeCheck;
 import io.quorate.statemachine.shard.LeaseGate;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.ShardContext;
-import io.quorate.statemachine.shard.batch.PendingAppend;
-import io.quorate.statemachine.shard.batch.PendingBatch;
-import io.quorate.statemachine.shard.batch.RaftBatcher;
+import io.quorate.statemachine.store.batch.PendingAppend;
+import io.quorate.statemachine.store.batch.PendingBatch;
+import io.quorate.statemachine.store.batch.RaftBatcher;
+import io.quorate.statemachine.store.hosted.ShardTimes;
+import io.quorate.statemachine.store.replica.KvOwnership;
+import io.quorate.statemachine.store.replica.StoredMigration;
+import io.quorate.statemachine.store.replica.StoredWallClock;
+import io.quorate.statemachine.store.replica.outcome.OutcomeCheck;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.GroupClosedException;
 import io.quorate.wal.log.AppendOutcome;
@@ -114,7 +114,7 @@ public final class ShardAppends {
         return time;
     }
 
-    /** As {@link io.quorate.statemachine.host.ManagedShard#appendAll}. */
+    /** As {@link io.quorate.statemachine.store.hosted.ManagedShard#appendAll}. */
     public void appendAll(
             List<LogRecord> records,
             WriteConcern concern,
@@ -229,7 +229,7 @@ public final class ShardAppends {
         }
     }
 
-    /** As {@link io.quorate.statemachine.host.ShardShipping#pushBack}. */
+    /** As {@link io.quorate.statemachine.store.hosted.ShardShipping#pushBack}. */
     public void pushBack(Optional<Rejected> refusal) {
         backPressure = refusal;
     }

@@ -1,10 +1,10 @@
 package io.quorate.statemachine.shard.write;
 
-import io.quorate.statemachine.host.ShardTimes;
-import io.quorate.statemachine.replica.StoredWallClock;
 import io.quorate.statemachine.shard.ShardContext;
-import io.quorate.statemachine.shard.apply.StateFacts;
 import io.quorate.statemachine.shard.peer.IdleReading;
+import io.quorate.statemachine.store.apply.StateFacts;
+import io.quorate.statemachine.store.hosted.ShardTimes;
+import io.quorate.statemachine.store.replica.StoredWallClock;
 import io.quorate.topology.Peer;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.log.EntryKind;
@@ -84,7 +84,7 @@ public final class ShardTime {
         clock.restart();
     }
 
-    /** As {@link io.quorate.statemachine.shard.apply.GroupEvents#reached}. */
+    /** As {@link io.quorate.statemachine.store.apply.GroupEvents#reached}. */
     public void reached(long index, long clusterTimeMillis) {
         idle.reached(index, clusterTimeMillis);
     }

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard.write;
 
 import io.quorate.statemachine.app.MigrationStage;
-import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.shard.ShardContext;
+import io.quorate.statemachine.store.replica.StoredMigration;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.ship.KeysCommand;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.write;
 
-import io.quorate.statemachine.shard.apply.AppliedState;
+import io.quorate.statemachine.store.apply.AppliedState;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.LogRecord;

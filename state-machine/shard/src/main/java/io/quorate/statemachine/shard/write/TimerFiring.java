@@ -1,9 +1,9 @@
 package io.quorate.statemachine.shard.write;
 
-import io.quorate.statemachine.concurrent.Completions;
-import io.quorate.statemachine.replica.NamedKeys;
-import io.quorate.statemachine.replica.StoredTimers;
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.shard.ShardContext;
+import io.quorate.statemachine.store.replica.NamedKeys;
+import io.quorate.statemachine.store.replica.StoredTimers;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.log.AppendOutcome;

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard.write;
 
-import io.quorate.statemachine.host.VersionSurvey;
 import io.quorate.statemachine.shard.ShardContext;
-import io.quorate.statemachine.shard.apply.AppliedState;
+import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.hosted.VersionSurvey;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.AppendOutcome;

@@ -3,8 +3,8 @@ package io.quorate.statemachine.shard.address;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.host.ShardShipping.Receiver;
-import io.quorate.statemachine.identity.DataDirectoryException;
+import io.quorate.statemachine.store.hosted.ShardShipping.Receiver;
+import io.quorate.statemachine.store.identity.DataDirectoryException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;

@@ -3,9 +3,9 @@ package io.quorate.statemachine.shard.address;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.authority.ClusterFacts;
-import io.quorate.statemachine.authority.ShardFact;
-import io.quorate.statemachine.host.ShardShipping.Receiver;
+import io.quorate.statemachine.client.authority.ClusterFacts;
+import io.quorate.statemachine.client.authority.ShardFact;
+import io.quorate.statemachine.store.hosted.ShardShipping.Receiver;
 import io.quorate.topology.Generation;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;

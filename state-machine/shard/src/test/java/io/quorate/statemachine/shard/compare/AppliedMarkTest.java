@@ -2,7 +2,7 @@ package io.quorate.statemachine.shard.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.replica.LogRun;
+import io.quorate.statemachine.store.replica.LogRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
-import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.period.Bookmark;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.statemachine.store.apply.CheckpointStorage;
 import io.quorate.wal.files.FileCheckpoint;
 import io.quorate.wal.files.FileList;
 import io.quorate.wal.io.DiskErrors;

@@ -2,8 +2,8 @@ package io.quorate.statemachine.shard.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.replica.LogChain;
-import io.quorate.statemachine.replica.LogRun;
+import io.quorate.statemachine.store.replica.LogChain;
+import io.quorate.statemachine.store.replica.LogRun;
 import io.quorate.topology.Generation;
 import io.quorate.wal.recovery.LogExtent;
 import java.io.IOException;

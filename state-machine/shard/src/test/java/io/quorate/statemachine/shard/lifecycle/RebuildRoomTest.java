@@ -3,7 +3,7 @@ package io.quorate.statemachine.shard.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.shard.health.DiskSpace;
+import io.quorate.statemachine.store.health.DiskSpace;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.Bytes;
 import org.junit.jupiter.api.Test;

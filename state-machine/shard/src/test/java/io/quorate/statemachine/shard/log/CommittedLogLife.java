@@ -140,7 +140,7 @@ final class CommittedLogLife {
         open();
     }
 
-    /** In the order of {@link io.quorate.statemachine.shard.apply.CheckpointMaker#make}. */
+    /** In the order of {@link io.quorate.statemachine.store.apply.CheckpointMaker#make}. */
     private void checkpoint() throws IOException {
         Optional<SlotNeed> need = history.needAt(applied);
         goOn();

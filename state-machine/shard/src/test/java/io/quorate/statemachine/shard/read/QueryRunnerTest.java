@@ -2,7 +2,7 @@ package io.quorate.statemachine.shard.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.concurrent.DeferredWakeups;
+import io.quorate.statemachine.client.concurrent.DeferredWakeups;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ThreadWatch;

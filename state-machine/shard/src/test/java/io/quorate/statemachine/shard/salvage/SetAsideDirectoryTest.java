@@ -3,9 +3,9 @@ package io.quorate.statemachine.shard.salvage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.replica.HeldWrites;
-import io.quorate.statemachine.replica.LogChain;
-import io.quorate.statemachine.replica.LogRun;
+import io.quorate.statemachine.store.replica.HeldWrites;
+import io.quorate.statemachine.store.replica.LogChain;
+import io.quorate.statemachine.store.replica.LogRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.quorate.statemachine.shard.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.shard.batch.PendingAppend;
-import io.quorate.statemachine.shard.batch.WriteLimits;
+import io.quorate.statemachine.store.batch.PendingAppend;
+import io.quorate.statemachine.store.batch.WriteLimits;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;

@@ -38,7 +38,7 @@ public final class MachineAgent implements ClassFileTransformer {
 
     /** Quorate's locks and files keep the real clock. */
     private static final List<String> UNCHANGED =
-            List.of("io/quorate/statemachine/shard/", "io/quorate/wal/", "io/quorate/tests/kit/machine/");
+            List.of("io/quorate/statemachine/store/own/", "io/quorate/wal/", "io/quorate/tests/kit/machine/");
 
     /** Static members by owner, which {@link SimulatedMachine} has under the same name and type. */
     private static final Map<String, Set<String>> REDIRECTED = Map.of(

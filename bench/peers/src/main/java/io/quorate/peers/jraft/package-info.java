@@ -1,4 +1,0 @@
-/**
- * The SOFAJRaft server that {@code quorate bench compare} measures. It shares only the rules of the ledger with Quorate.
- */
-package io.quorate.peers.jraft;

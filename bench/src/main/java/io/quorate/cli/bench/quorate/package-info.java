@@ -1,4 +1,0 @@
-/**
- * Quorate itself as a system under test: three node processes, shards with the key-value application.
- */
-package io.quorate.cli.bench.quorate;

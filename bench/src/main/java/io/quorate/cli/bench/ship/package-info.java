@@ -1,4 +1,0 @@
-/**
- * Measures how fast a standby receives and applies a log, and how far it is behind while the primary is written to.
- */
-package io.quorate.cli.bench.ship;

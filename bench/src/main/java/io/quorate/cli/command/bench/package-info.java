@@ -1,2 +1,0 @@
-/** The {@code bench} commands: their options, and the start of each benchmark. */
-package io.quorate.cli.command.bench;

@@ -1,2 +1,0 @@
-/** Finds damaged and missing replicas and has them refilled, on request or automatically. */
-package io.quorate.failover.repair;

@@ -1,4 +1,0 @@
-/**
- * Reads and deletes the replicas that nodes have set aside, in a running cluster or in one data directory.
- */
-package io.quorate.failover.salvage;

@@ -1,0 +1,136 @@
+package io.quorate.statemachine.client.net.library;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * The libraries of which an application may impose another version, with the oldest that works. An older one would fail later and
+ * obscurely, often on a background thread. A jar without Maven's metadata is not checked.
+ */
+public enum Library {
+    JACKSON(
+            "com.fasterxml.jackson.core",
+            "2.15.0",
+            "jackson-databind",
+            Map.of(
+                    "jackson-databind", "com.fasterxml.jackson.databind.ObjectMapper",
+                    "jackson-core", "com.fasterxml.jackson.core.JsonParser",
+                    "jackson-annotations", "com.fasterxml.jackson.annotation.JsonProperty")),
+    METRICS(
+            "io.dropwizard.metrics",
+            "4.0.2",
+            "metrics-core",
+            Map.of("metrics-core", "com.codahale.metrics.MetricRegistry")),
+    SLF4J("org.slf4j", "1.7.36", "slf4j-api", Map.of("slf4j-api", "org.slf4j.Logger")),
+
+    /** Only HTTP needs it. */
+    JETTY(
+            "org.eclipse.jetty",
+            "12.0.21",
+            "jetty-server",
+            Map.of(
+                    "jetty-server", "org.eclipse.jetty.server.Server",
+                    "jetty-http", "org.eclipse.jetty.http.HttpField",
+                    "jetty-io", "org.eclipse.jetty.io.EndPoint",
+                    "jetty-util", "org.eclipse.jetty.util.Callback")),
+
+    /** Only TLS needs this version. */
+    RATIS_THIRDPARTY(
+            "org.apache.ratis",
+            "1.0.11",
+            "ratis-thirdparty-misc",
+            Map.of("ratis-thirdparty-misc", "org.apache.ratis.thirdparty.io.grpc.Status"));
+
+    private static final Pattern NUMBERS = Pattern.compile("(\\d{1,9})(?:\\.(\\d{1,9}))?(?:\\.(\\d{1,9}))?");
+    private static final Map<Library, Optional<String>> REFUSALS = new ConcurrentHashMap<>();
+
+    private final String group;
+    private final String minimum;
+    private final String main;
+    private final Map<String, String> classes;
+
+    /**
+     * @param main the artifact that uses the others, which must therefore not be of an older minor version
+     * @param classes one class of each artifact
+     */
+    Library(String group, String minimum, String main, Map<String, String> classes) {
+        this.group = group;
+        this.minimum = minimum;
+        this.main = main;
+        this.classes = classes;
+    }
+
+    public String minimum() {
+        return minimum;
+    }
+
+    /** @throws IOException if a library that the node needs is too old */
+    public static void checkForNode(boolean tls) throws IOException {
+        JACKSON.check();
+        METRICS.check();
+        SLF4J.check();
+        if (tls) {
+            RATIS_THIRDPARTY.check();
+        }
+    }
+
+    /** @throws IOException if the library is too old; the message names the jar, its version and the one that is needed */
+    public void check() throws IOException {
+        Optional<String> refusal = refusal();
+        if (refusal.isPresent()) {
+            throw new IOException(refusal.get());
+        }
+    }
+
+    /** As {@link #check}, for a client. */
+    public void checkForClient() {
+        refusal().ifPresent(refusal -> {
+            throw new IllegalStateException(refusal);
+        });
+    }
+
+    Optional<String> refusal() {
+        return REFUSALS.computeIfAbsent(this, unchecked -> {
+            Map<String, String> versions = new TreeMap<>();
+            classes.forEach((artifact, type) ->
+                    JarVersions.of(group, artifact, type).ifPresent(version -> versions.put(artifact, version)));
+            return refusalOf(versions);
+        });
+    }
+
+    /** @param versions by artifact */
+    Optional<String> refusalOf(Map<String, String> versions) {
+        String leading = versions.getOrDefault(main, minimum);
+        for (Map.Entry<String, String> jar : new TreeMap<>(versions).entrySet()) {
+            String found = "the class path has " + group + ":" + jar.getKey() + " " + jar.getValue() + ", but ";
+            if (isOlder(jar.getValue(), minimum, 3)) {
+                return Optional.of(found + "Quorate needs " + minimum + " or newer; raise its version in your build");
+            }
+            if (isOlder(jar.getValue(), leading, 2)) {
+                return Optional.of(
+                        found + main + " " + leading + " needs it in the same minor version; align them in your build");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Compares the first numbers of two versions. A version that begins with no number is never older. */
+    private static boolean isOlder(String version, String other, int numbers) {
+        Matcher one = NUMBERS.matcher(version);
+        Matcher two = NUMBERS.matcher(other);
+        return one.lookingAt() && two.lookingAt() && Arrays.compare(first(one, numbers), first(two, numbers)) < 0;
+    }
+
+    private static int[] first(Matcher version, int numbers) {
+        return IntStream.rangeClosed(1, numbers)
+                .map(i -> version.group(i) == null ? 0 : Integer.parseInt(version.group(i)))
+                .toArray();
+    }
+}

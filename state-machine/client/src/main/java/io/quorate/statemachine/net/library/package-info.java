@@ -1,2 +1,0 @@
-/** Checks the versions of the libraries on the class path. */
-package io.quorate.statemachine.net.library;

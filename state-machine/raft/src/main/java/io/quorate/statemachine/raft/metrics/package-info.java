@@ -1,0 +1,2 @@
+/** Publishes the metrics of Ratis in Quorate's registries. */
+package io.quorate.statemachine.raft.metrics;

@@ -1,4 +1,0 @@
-/**
- * Packs waiting appends into the batches that an engine orders, and answers each append exactly once.
- */
-package io.quorate.statemachine.shard.batch;

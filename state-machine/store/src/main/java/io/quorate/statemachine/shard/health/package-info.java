@@ -1,4 +1,0 @@
-/**
- * What is wrong with a replica, and what it measures.
- */
-package io.quorate.statemachine.shard.health;

@@ -1,0 +1,31 @@
+package io.quorate.statemachine.store.hosted;
+
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.Inspectable;
+import io.quorate.statemachine.app.MigrationStage;
+import io.quorate.wal.log.Lsn;
+import java.util.Optional;
+
+/** The application that a replica runs, and what its state says of it. Thread-safe. API: internal. */
+public interface ShardApplication {
+    /** Returns the application, whatever the role of this replica. */
+    Application instance();
+
+    /** Returns true if this replica is the ready leader of a primary. */
+    boolean leads();
+
+    /** Returns where the shard's migration stands, if this replica {@link #leads}. */
+    Optional<MigrationStage> migration();
+
+    /** Returns the application's report on its state, if it makes one and this replica {@link #leads}. */
+    Optional<Inspectable.Report> inspection();
+
+    /** Returns true if this build of the application names the keys of its requests. */
+    boolean namesKeys();
+
+    /** Returns the oldest apply version that a start or a recovery of this replica may need; empty for a witness. */
+    Optional<Integer> oldestNeededVersion();
+
+    /** Returns the apply version that was in force after an entry, or a lower one where that is not known. */
+    int applyVersionAfter(Lsn lsn);
+}

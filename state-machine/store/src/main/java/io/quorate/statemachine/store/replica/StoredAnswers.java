@@ -1,0 +1,313 @@
+package io.quorate.statemachine.store.replica;
+
+import io.quorate.statemachine.store.BatchTransaction;
+import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.StateBatch;
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.wal.apply.SystemState;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Indeterminate;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.ApplyResult;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.IdempotencyKey;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.VersionSupport;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.IntSupplier;
+
+/**
+ * The answers to appends with an idempotency key, as rows of {@link Keyspace#SYSTEM}, so that every copy of the state has them and they
+ * take no heap:
+ *
+ * <pre>
+ * key                           value, big-endian
+ * "answers1"                    u64 oldest serial number, u64 next serial number, u64 counted bytes
+ * "answers1/k", key digest      u64 serial number
+ * "answers1/s", u64 serial      u64 cluster time, u64 LSN, key digest, command digest, u8 flags, result
+ * </pre>
+ *
+ * <p>Flag 1 marks a refusal. From feature level 10, flag 2 marks a large result: {@link StoredResults} has it, and the row has its digest.
+ * From level 13, flag 4 marks a refusal that counts a fixed size, so that its words do not decide when keys are dropped or rejected.
+ *
+ * <p>The digit is the format's version. The limits decide what is applied, so they belong to feature level 9 and are not settings. After
+ * each entry the rows depend only on the entries so far, so a standby has those of its primary. An instance is owned by the thread that
+ * applies.
+ */
+final class StoredAnswers {
+    /** A key is unknown after this time. */
+    private static final long LONGEST_MILLIS = Duration.ofHours(24).toMillis();
+
+    /** No key is dropped earlier. A full shard rejects new keys instead. */
+    private static final long SHORTEST_MILLIS = Duration.ofMinutes(10).toMillis();
+
+    /** The last answer may exceed this limit. */
+    private static final long MAX_BYTES = 512L << 20;
+
+    /** The room is nearly full when less than this part of it is free. That is more than any one answer takes. */
+    private static final int NEARLY_FULL = 64;
+
+    /** What a key counts beside its result. */
+    private static final int KEY_BYTES = 128;
+
+    /** From feature level 10, a longer result is stored apart from its key. */
+    private static final int INLINE_BYTES = 256;
+
+    private static final int REFUSED = 1;
+    private static final int APART = 2;
+    private static final int FIXED_SIZE = 4;
+    private static final int REFUSAL_BYTES = 64;
+    /** Bounds the work of one entry after an idle day. */
+    private static final int EXPIRED_PER_ENTRY = 2;
+
+    private static final Bytes COUNTS = Bytes.utf8("answers1");
+    private static final Bytes BY_KEY = Bytes.utf8("answers1/k");
+    private static final Bytes BY_SERIAL = Bytes.utf8("answers1/s");
+
+    /** @param value the result, or its digest if it is stored apart */
+    private record Answer(long timeMillis, Lsn lsn, Bytes key, Bytes command, int flags, Bytes value) {
+        long bytes() {
+            return KEY_BYTES + (long) ((flags & FIXED_SIZE) == 0 ? value.length() : REFUSAL_BYTES);
+        }
+
+        Bytes encode() {
+            return new Encoder(KEY_BYTES + value.length())
+                    .u64(timeMillis)
+                    .u64(lsn.value())
+                    .raw(key)
+                    .raw(command)
+                    .u8(flags)
+                    .raw(value)
+                    .toBytes();
+        }
+
+        static Answer decode(Bytes row) {
+            Decoder in = new Decoder("answer to an idempotency key", row);
+            return new Answer(
+                    in.u64(),
+                    new Lsn(in.u64()),
+                    in.raw(IdempotencyKey.DIGEST_BYTES),
+                    in.raw(IdempotencyKey.DIGEST_BYTES),
+                    in.u8(),
+                    in.rest());
+        }
+    }
+
+    private final StateStore store;
+    private final long maxBytes;
+    private final IntSupplier featureLevel;
+    private final StoredResults results;
+    private StateBatch batch;
+    private long oldest;
+    private long next;
+    private long bytes;
+    private boolean changed;
+
+    /** Whether a refusal of the entry that is being applied leaves its key unused. */
+    private boolean refusalPasses;
+
+    /** Invariant: no answer is older. It spares entries a read while nothing can be dropped. */
+    private long oldestMillis;
+
+    StoredAnswers(StateStore store, SystemState system) {
+        this(store, system.followed().isCopying(), MAX_BYTES, () -> system.versions()
+                .current()
+                .featureLevel());
+    }
+
+    /**
+     * @param partial true while the store holds only part of a primary's state
+     * @param maxBytes for the keys, and as much again for the results that are stored apart
+     */
+    StoredAnswers(StateStore store, boolean partial, long maxBytes, IntSupplier featureLevel) {
+        this.store = store;
+        this.maxBytes = maxBytes;
+        this.featureLevel = featureLevel;
+        this.results = new StoredResults(store, partial, maxBytes);
+        store.view(Keyspace.SYSTEM).get(COUNTS).filter(counts -> !partial).ifPresent(counts -> {
+            oldest = counts.longAt(0);
+            next = counts.longAt(Long.BYTES);
+            bytes = counts.longAt(2 * Long.BYTES);
+        });
+    }
+
+    /** Returns an instance only for {@link #admit}. It always has room, so it changes nothing. */
+    static StoredAnswers toRead(StateStore store) {
+        StoredAnswers answers = new StoredAnswers(store, false, Long.MAX_VALUE, () -> VersionSupport.OWNERSHIP);
+        answers.begin(new StateBatch());
+        return answers;
+    }
+
+    /** Starts a batch. The store must hold the previous one. */
+    void begin(StateBatch following) {
+        batch = following;
+        results.begin(following);
+    }
+
+    void drain() {
+        results.drain();
+        if (changed) {
+            batch.put(
+                    Keyspace.SYSTEM,
+                    COUNTS,
+                    new Encoder().u64(oldest).u64(next).u64(bytes).toBytes());
+            changed = false;
+        }
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /**
+     * Returns the cluster time of the oldest key if the keys nearly fill their room. Keys expire oldest first, so this stays true for as
+     * long as a key that was dropped to make room would have lasted. The store must hold the last batch.
+     */
+    OptionalLong oldestMillisIfFull() {
+        if (bytes < maxBytes - maxBytes / NEARLY_FULL) {
+            return OptionalLong.empty();
+        }
+        return store.view(Keyspace.SYSTEM).get(bySerial(oldest)).stream()
+                .mapToLong(row -> Answer.decode(row).timeMillis())
+                .findFirst();
+    }
+
+    boolean hasDroppedKeys() {
+        return oldest > 0;
+    }
+
+    /** Returns the outcome of a record whose key is known or has no room; empty if the record is to be applied. */
+    Optional<AppendOutcome> admit(LogRecord record, long nowMillis) {
+        if (record.keyDigest().isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Answer> first = record.keyDigest()
+                .flatMap(this::serialOf)
+                .map(this::answer)
+                .filter(answer -> nowMillis - answer.timeMillis() < LONGEST_MILLIS);
+        if (first.isPresent()) {
+            return first.map(answer -> answer.command().equals(IdempotencyKey.digestOf(record.payload()))
+                    ? repeat(answer)
+                    : new Rejected(
+                            RejectReason.IDEMPOTENCY_KEY_REUSED,
+                            "the idempotency key was used for a different write, at LSN " + answer.lsn()));
+        }
+        return makeRoom(nowMillis)
+                ? Optional.empty()
+                : Optional.of(new Rejected(
+                        RejectReason.TOO_MANY_IDEMPOTENCY_KEYS,
+                        "the idempotency keys of the last ten minutes and their results fill the shard's limit of "
+                                + maxBytes + " bytes; try again later"));
+    }
+
+    private AppendOutcome repeat(Answer first) {
+        boolean refused = (first.flags() & REFUSED) != 0;
+        Optional<Bytes> value = (first.flags() & APART) == 0 ? Optional.of(first.value()) : results.find(first.value());
+        if (value.isPresent()) {
+            return new Committed(first.lsn(), new ApplyResult(refused, value.get()));
+        }
+        return refused
+                ? new Committed(first.lsn(), ApplyResult.refusal("the write was refused; the reason is no longer kept"))
+                : new Indeterminate(
+                        "the write with this idempotency key is entry " + first.lsn()
+                                + " and was not applied again, but its large result is no longer kept",
+                        true);
+    }
+
+    void forgetKeyIfRefused() {
+        refusalPasses = featureLevel.getAsInt() >= VersionSupport.RETRYABLE_REFUSALS;
+    }
+
+    /** Drops old answers, and stores that of the entry if it has a key. */
+    void applied(LogEntry entry, ApplyResult result) {
+        long now = entry.timestampMillis();
+        makeRoom(now);
+        for (int i = 0; i < EXPIRED_PER_ENTRY; i++) {
+            dropOldest(now - LONGEST_MILLIS);
+            results.dropOldest(now - LONGEST_MILLIS);
+        }
+        Optional<Bytes> key = entry.record().keyDigest();
+        boolean forgotten = refusalPasses && result.refused();
+        refusalPasses = false;
+        if (key.isPresent() && !forgotten) {
+            boolean apart =
+                    result.value().length() > INLINE_BYTES && featureLevel.getAsInt() >= VersionSupport.OWNERSHIP;
+            int refusal = featureLevel.getAsInt() >= VersionSupport.SERVICES ? REFUSED | FIXED_SIZE : REFUSED;
+            Answer answer = new Answer(
+                    now,
+                    entry.lsn(),
+                    key.get(),
+                    IdempotencyKey.digestOf(entry.payload()),
+                    (result.refused() ? refusal : 0) | (apart ? APART : 0),
+                    apart ? results.add(result.value(), now) : result.value());
+            batch.put(
+                    Keyspace.SYSTEM,
+                    byKey(key.get()),
+                    new Encoder(Long.BYTES).u64(next).toBytes());
+            batch.put(Keyspace.SYSTEM, bySerial(next++), answer.encode());
+            bytes += answer.bytes();
+            changed = true;
+        }
+    }
+
+    private boolean makeRoom(long nowMillis) {
+        while (bytes >= maxBytes) {
+            if (!dropOldest(nowMillis - SHORTEST_MILLIS)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Drops the oldest answer unless it was given after a time. */
+    private boolean dropOldest(long upToMillis) {
+        if (oldest == next || oldestMillis > upToMillis) {
+            return false;
+        }
+        Answer answer = answer(oldest);
+        oldestMillis = answer.timeMillis();
+        if (oldestMillis > upToMillis) {
+            return false;
+        }
+        if (serialOf(answer.key()).equals(Optional.of(oldest))) { // An expired key may be in use again.
+            batch.delete(Keyspace.SYSTEM, byKey(answer.key()));
+        }
+        batch.delete(Keyspace.SYSTEM, bySerial(oldest++));
+        bytes -= answer.bytes();
+        changed = true;
+        return true;
+    }
+
+    private Optional<Long> serialOf(Bytes key) {
+        return row(byKey(key)).map(serial -> serial.longAt(0));
+    }
+
+    private Answer answer(long serial) {
+        return Answer.decode(row(bySerial(serial))
+                .orElseThrow(() -> new IllegalStateException(
+                        "answer " + serial + " of " + oldest + " to " + next + " is missing")));
+    }
+
+    private Optional<Bytes> row(Bytes key) {
+        return new BatchTransaction(store.view(Keyspace.SYSTEM), batch, Keyspace.SYSTEM).get(key);
+    }
+
+    private static Bytes byKey(Bytes key) {
+        return new Encoder(BY_KEY.length() + key.length()).raw(BY_KEY).raw(key).toBytes();
+    }
+
+    private static Bytes bySerial(long serial) {
+        return new Encoder(BY_SERIAL.length() + Long.BYTES)
+                .raw(BY_SERIAL)
+                .u64(serial)
+                .toBytes();
+    }
+}
