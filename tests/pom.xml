@@ -10,7 +10,7 @@
   </parent>
   <artifactId>quorate-suites</artifactId>
   <name>Quorate suites</name>
-  <description>Property-test kit, contract suites, in-process clusters, chaos on real processes</description>
+  <description>The tests of the whole project: clusters, simulations, chaos on real processes, and the test kit</description>
 
   <properties>
     <!-- This module has only tests, so nothing of it is published. -->

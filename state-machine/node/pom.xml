@@ -46,45 +46,5 @@
         <dependency><groupId>io.quorate</groupId><artifactId>quorate-client</artifactId><type>test-jar</type></dependency>
       </dependencies>
     </profile>
-    <!-- The jar for the module path. The stable packages raft, host and metrics each span two jars, which modules must not, and the client
-         needs TlsFiles and QueryResult without the rest of their packages. -->
-    <profile>
-      <id>dist</id>
-      <activation><property><name>!dist.skip</name></property></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-shade-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>module</id>
-                <goals><goal>shade</goal></goals>
-                <configuration>
-                  <shadedArtifactAttached>true</shadedArtifactAttached>
-                  <shadedClassifierName>module</shadedClassifierName>
-                  <createDependencyReducedPom>false</createDependencyReducedPom>
-                  <artifactSet>
-                    <includes>
-                      <include>io.quorate:quorate-client</include>
-                      <include>io.quorate:quorate-store</include>
-                      <include>io.quorate:quorate-shard</include>
-                      <include>io.quorate:quorate-raft</include>
-                      <include>io.quorate:quorate-cluster</include>
-                    </includes>
-                  </artifactSet>
-                  <transformers>
-                    <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                    <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                      <manifestEntries><Automatic-Module-Name>io.quorate.statemachine</Automatic-Module-Name></manifestEntries>
-                    </transformer>
-                  </transformers>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
   </profiles>
 </project>

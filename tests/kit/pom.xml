@@ -11,7 +11,7 @@
   </parent>
   <artifactId>quorate-tests</artifactId>
   <name>Quorate tests</name>
-  <description>The test kit for users' applications: property tests, contract suites, a history checker and clusters for JUnit</description>
+  <description>The test kit for users' applications: property tests, contract suites and clusters for JUnit</description>
 
   <properties>
     <module.name>io.quorate.tests</module.name>

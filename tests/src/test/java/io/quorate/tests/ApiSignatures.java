@@ -42,7 +42,7 @@ import javassist.bytecode.SignatureAttribute;
 final class ApiSignatures {
     private static final Pattern OWN_TYPE = Pattern.compile("L(io/quorate/[\\w/$]+)");
     private static final int EXPORTED = AccessFlag.PUBLIC | AccessFlag.PROTECTED;
-    private static final Set<String> IMPLEMENTED_ONLY_BY_QUORATE = Set.of("ManagedShard", "ReplicatedLog", "Directory");
+    private static final Set<String> IMPLEMENTED_ONLY_BY_QUORATE = Set.of("HostedShard", "ReplicatedLog", "Directory");
     private static final LocalDateTime FIXED_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
     private ApiSignatures() {}

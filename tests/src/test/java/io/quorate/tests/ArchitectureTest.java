@@ -114,6 +114,9 @@ class ArchitectureTest {
     static final ArchTests apiMarks = ArchTests.in(ApiMarksTest.class);
 
     @ArchTest
+    static final ArchTests moduleLayout = ArchTests.in(ModuleLayoutTest.class);
+
+    @ArchTest
     static final ArchTests sealedTypes = ArchTests.in(SealedTypesTest.class);
 
     @ArchTest
@@ -148,29 +151,42 @@ class ArchitectureTest {
             .definedBy("io.quorate.server..")
             .layer("cli")
             .definedBy("io.quorate.cli..")
+            .layer("bench")
+            .definedBy("io.quorate.bench..")
             .layer("tests")
             .definedBy("io.quorate.tests..")
             .whereLayer("tests")
             .mayNotBeAccessedByAnyLayer()
-            .whereLayer("cli")
+            .whereLayer("bench")
             .mayNotBeAccessedByAnyLayer()
+            .whereLayer("cli")
+            .mayOnlyBeAccessedByLayers("bench")
             .whereLayer("server")
-            .mayOnlyBeAccessedByLayers("cli")
+            .mayOnlyBeAccessedByLayers("cli", "bench")
             .whereLayer("failover")
-            .mayOnlyBeAccessedByLayers("server", "cli")
+            .mayOnlyBeAccessedByLayers("server", "cli", "bench")
             .whereLayer("tables")
-            .mayOnlyBeAccessedByLayers("failover", "server", "cli")
+            .mayOnlyBeAccessedByLayers("failover", "server", "cli", "bench")
             .whereLayer("state-machine")
-            .mayOnlyBeAccessedByLayers("tables", "failover", "server", "cli", "tests")
+            .mayOnlyBeAccessedByLayers("tables", "failover", "server", "cli", "bench", "tests")
             .whereLayer("wal")
             .mayOnlyBeAccessedByLayers(
-                    "paxos", "gossip", "archive-s3", "state-machine", "tables", "failover", "server", "cli", "tests")
+                    "paxos",
+                    "gossip",
+                    "archive-s3",
+                    "state-machine",
+                    "tables",
+                    "failover",
+                    "server",
+                    "cli",
+                    "bench",
+                    "tests")
             .whereLayer("paxos")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("gossip")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("archive-s3")
-            .mayOnlyBeAccessedByLayers("cli");
+            .mayOnlyBeAccessedByLayers("cli", "bench");
 
     @ArchTest
     static final ArchRule noPackageCycle =
@@ -277,9 +293,9 @@ class ArchitectureTest {
     static final ArchRule shardsAdministrationAndShippingUseNothingOfRatisButItsShadedGrpc = noClasses()
             .that()
             .resideInAnyPackage(
+                    "io.quorate.statemachine.store..",
                     "io.quorate.statemachine.shard..",
-                    "io.quorate.statemachine.cluster..",
-                    "io.quorate.statemachine.cluster.ship..")
+                    "io.quorate.statemachine.cluster..")
             .should()
             .dependOnClassesThat(resideInAPackage("org.apache.ratis..")
                     .and(not(resideInAPackage("org.apache.ratis.thirdparty.io.grpc.."))));
@@ -287,7 +303,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule shardsKnowNothingOfTheRaftEngine = noClasses()
             .that()
-            .resideInAPackage("io.quorate.statemachine.shard..")
+            .resideInAnyPackage("io.quorate.statemachine.store..", "io.quorate.statemachine.shard..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.quorate.statemachine.raft..");
@@ -320,7 +336,7 @@ class ArchitectureTest {
             .should()
             .beDeclaredInClassesThat()
             .haveNameMatching(
-                    ".*\\.(Transfer(Budget|Limits)|CompactionPace|S3ArchiveStore|ShipWindow|GrpcChunkNodes)|io\\.quorate\\.(cli|tests)\\..*");
+                    ".*\\.(Transfer(Budget|Limits)|CompactionPace|S3ArchiveStore|ShipWindow|GrpcChunkNodes)|io\\.quorate\\.(cli|bench|tests)\\..*");
 
     @ArchTest
     static final ArchRule backgroundRatesAndTheirLimiterKnowNoClockOrThread = noClasses()
@@ -381,7 +397,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule logbackIsConfiguredInTheCommandLineOnly = classes()
             .that()
-            .resideOutsideOfPackage("io.quorate.cli..")
+            .resideOutsideOfPackages("io.quorate.cli..", "io.quorate.bench..")
             .should()
             .onlyDependOnClassesThat()
             .resideOutsideOfPackage("ch.qos.logback..");
@@ -390,7 +406,8 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule commandsTheServerAndFailoverReadNoJsonFieldByName = noClasses()
             .that()
-            .resideInAnyPackage("io.quorate.cli..", "io.quorate.server..", "io.quorate.failover..")
+            .resideInAnyPackage(
+                    "io.quorate.cli..", "io.quorate.bench..", "io.quorate.server..", "io.quorate.failover..")
             .should(
                     Accesses.where(
                             DescribedPredicate.<JavaAccess<?>>describe(

@@ -47,7 +47,7 @@ class OwnershipRulesTest {
 
     private static Set<String> libraryFilesWith(JavaClasses classes, Predicate<JavaCodeUnitAccess<?>> chosen) {
         return classes.stream()
-                .filter(type -> !type.getName().matches("io\\.quorate\\.(cli|tests)\\..*"))
+                .filter(type -> !type.getName().matches("io\\.quorate\\.(cli|bench|tests)\\..*"))
                 .filter(type -> accessesOf(type).anyMatch(chosen))
                 .map(OwnershipRulesTest::fileOf)
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -41,12 +41,12 @@ class ReadmeProgramTest {
     void createProject() throws IOException {
         dependencies = Files.createDirectories(directory.resolve("target/dependency"));
         for (String module : List.of("topology", "wal")) {
-            addJar(module, module, "");
+            addJar(module, module);
         }
         for (String module : List.of("client", "tables", "store", "shard", "raft", "cluster")) {
-            addJar("state-machine/" + module, module, "");
+            addJar("state-machine/" + module, module);
         }
-        addJar("state-machine/node", "state-machine", "");
+        addJar("state-machine/node", "state-machine");
         for (String entry : Build.current().classPath().split(File.pathSeparator)) {
             if (entry.matches(
                     ".*/(ratis-|rocksdbjni|slf4j-api|metrics-core|jackson-|zstd-|lz4-|commons-io-)[^/]*\\.jar")) {
@@ -78,7 +78,6 @@ class ReadmeProgramTest {
     @Test
     void itRunsOnTheModulePath() throws Exception {
         Path jdk = Path.of(System.getProperty("java.home"));
-        addJar("state-machine/node", "state-machine", "-module");
         Files.writeString(directory.resolve("Tally.java"), "package com.example;\n" + program);
         Files.writeString(
                 directory.resolve("module-info.java"),
@@ -94,9 +93,9 @@ class ReadmeProgramTest {
         assertThat(run(jdk, command)).contains("apples: 2");
     }
 
-    private void addJar(String module, String name, String classifier) throws IOException {
+    private void addJar(String module, String name) throws IOException {
         String version = UserProject.inParentPom("<quorate.release>");
-        Path jar = Path.of("..", module, "target", "quorate-" + name + "-" + version + classifier + ".jar");
+        Path jar = Path.of("..", module, "target", "quorate-" + name + "-" + version + ".jar");
         assertThat(jar).as("a jar of 'mvn package'").isRegularFile();
         link(jar);
     }

@@ -106,7 +106,7 @@ class StagedReleaseTest {
         assertThat(ModuleFinder.of(
                                 artifact("quorate-wal", ".jar"),
                                 artifact("quorate-client", ".jar"),
-                                artifact("quorate-state-machine", "-module.jar"),
+                                artifact("quorate-state-machine", ".jar"),
                                 artifact("quorate-server", ".jar"),
                                 artifact("quorate-archive-s3", ".jar"))
                         .findAll())
@@ -114,7 +114,7 @@ class StagedReleaseTest {
                 .containsExactlyInAnyOrder(
                         "io.quorate.wal",
                         "io.quorate.statemachine.client",
-                        "io.quorate.statemachine",
+                        "io.quorate.statemachine.node",
                         "io.quorate.server",
                         "io.quorate.archive.s3");
         try (JarFile client = new JarFile(artifact("quorate-client", ".jar").toFile())) {

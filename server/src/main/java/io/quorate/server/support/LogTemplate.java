@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
  * @param identities how many of the first arguments name the node or the shard, by Quorate's convention for the prefix
  */
 public record LogTemplate(String format, int identities) {
-    private static final Pattern OURS =
-            Pattern.compile("io\\.quorate\\.(audit|(wal|paxos|gossip|archive|statemachine|failover|server|cli)\\..*)");
+    private static final Pattern OURS = Pattern.compile(
+            "io\\.quorate\\.(audit|(wal|paxos|gossip|archive|statemachine|failover|server|cli|bench)\\..*)");
     private static final Pattern LIBRARIES = Pattern.compile("org\\.(apache\\.ratis|eclipse\\.jetty)\\b.*");
 
     /** Returns nothing for an application's logger, and for a format that was put together at run time. */

@@ -90,13 +90,13 @@ class PlantedHandOverBugsTest {
     /** The five rules, the runner's own two, and each condition that keeps a late change from taking effect. */
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '#', textBlock = """
-            handover.ShardSplit # source.demote(before)), read(() -> { LogState last = source.checkedState(); if (!last.standby()) # NOTHING), read(() -> { LogState last = source.checkedState(); if (false) # NO_SILENT_LOSS
-            handover.ShardSplit # inherited, last.featureLevel() # inherited, 9 # ONE_WRITABLE_SIDE
-            handover.SplitAbort # ifUnsealed(source::cancelDemotion) # NOTHING # takes no writes
-            handover.StandbySwitchover # confirmAfter(primary.state(), primary::cancelDemotion) # NOTHING # takes no writes
-            handover.ShardSplit # creation(half.id, leader).asHalfOf(plan.get()) # creation(half.id, leader) # an aborted split has left
-            handover.SplitAbort # Optional.of(shard.groupId()) # Optional.empty() # LAST_COPY_IS_KEPT
-            handover.ShardSplit # refill(leader, before) # NOTHING # THERE_IS_A_WAY_ON
+            operations.handover.ShardSplit # source.demote(before)), read(() -> { LogState last = source.checkedState(); if (!last.standby()) # NOTHING), read(() -> { LogState last = source.checkedState(); if (false) # NO_SILENT_LOSS
+            operations.handover.ShardSplit # inherited, last.featureLevel() # inherited, 9 # ONE_WRITABLE_SIDE
+            operations.handover.SplitAbort # ifUnsealed(source::cancelDemotion) # NOTHING # takes no writes
+            operations.handover.StandbySwitchover # confirmAfter(primary.state(), primary::cancelDemotion) # NOTHING # takes no writes
+            operations.handover.ShardSplit # creation(half.id, leader).asHalfOf(plan.get()) # creation(half.id, leader) # an aborted split has left
+            operations.handover.SplitAbort # Optional.of(shard.groupId()) # Optional.empty() # LAST_COPY_IS_KEPT
+            operations.handover.ShardSplit # refill(leader, before) # NOTHING # THERE_IS_A_WAY_ON
             procedure.ProcedureRunner # intent.claim() == claim && # true && # ONE_RUNNER
             procedure.IntentRules # other.holds(lock) # false # ONE_RUNNER
             procedure.ProcedureRunner # claim > 1 || procedures.mayHaveChanged() # procedures.mayHaveChanged() # TRUE_OUTCOME
