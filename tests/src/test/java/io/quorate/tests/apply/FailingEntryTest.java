@@ -9,6 +9,9 @@ import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.replica.ApplyFailedException;
+import io.quorate.statemachine.store.replica.EntryJournal;
+import io.quorate.statemachine.store.replica.EntryVerdicts;
+import io.quorate.statemachine.store.replica.LogBeginning;
 import io.quorate.statemachine.store.replica.ReplicaStateMachine;
 import io.quorate.tests.kit.MemoryStateStores;
 import io.quorate.wal.apply.SessionLimits;
@@ -17,6 +20,7 @@ import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogVersions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,7 +95,13 @@ class FailingEntryTest {
         List<List<AppendOutcome>> outcomes = new ArrayList<>();
         Optional<Integer> failedAt = Optional.empty();
         try (StoreLife life = new StoreLife(new MemoryStateStores(), Path.of("memory"))) {
-            ReplicaStateMachine replica = new ReplicaStateMachine(life.store(), application, LIMITS);
+            ReplicaStateMachine replica = new ReplicaStateMachine(
+                    life.store(),
+                    application,
+                    LIMITS,
+                    LogBeginning.of(LogVersions.FIRST),
+                    EntryVerdicts.NONE,
+                    EntryJournal.NONE);
             for (int index = 0; index < LOG_LENGTH && failedAt.isEmpty(); index++) {
                 Optional<EntryBatch> batch = log.items().get(index);
                 if (batch.isEmpty()) {

@@ -8,6 +8,9 @@ import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.statemachine.store.replica.EntryJournal;
+import io.quorate.statemachine.store.replica.EntryVerdicts;
+import io.quorate.statemachine.store.replica.LogBeginning;
 import io.quorate.statemachine.store.replica.ReplicaStateMachine;
 import io.quorate.statemachine.store.replica.StoreEntryApplier;
 import io.quorate.tests.kit.MemoryStateStores;
@@ -70,7 +73,13 @@ class IdempotentApplyTest {
             List<List<AppendOutcome>> outcomes = new ArrayList<>();
             List<LogEntry> entries = new ArrayList<>();
             try (StoreLife life = new StoreLife(new MemoryStateStores(), Path.of("reference"))) {
-                ReplicaStateMachine replica = new ReplicaStateMachine(life.store(), new KvApplication(), LIMITS);
+                ReplicaStateMachine replica = new ReplicaStateMachine(
+                        life.store(),
+                        new KvApplication(),
+                        LIMITS,
+                        LogBeginning.of(LogVersions.FIRST),
+                        EntryVerdicts.NONE,
+                        EntryJournal.NONE);
                 for (int index = 0; index < LOG_LENGTH; index++) {
                     outcomes.add(apply(replica, log, index));
                     replica.commit();
@@ -184,7 +193,13 @@ class IdempotentApplyTest {
 
     private static void checkReplica(Reference expected, List<Step> steps, StateStoreFactory stores, Path directory) {
         try (StoreLife life = new StoreLife(stores, directory)) {
-            ReplicaStateMachine replica = new ReplicaStateMachine(life.store(), new KvApplication(), LIMITS);
+            ReplicaStateMachine replica = new ReplicaStateMachine(
+                    life.store(),
+                    new KvApplication(),
+                    LIMITS,
+                    LogBeginning.of(LogVersions.FIRST),
+                    EntryVerdicts.NONE,
+                    EntryJournal.NONE);
             for (Step step : steps) {
                 switch (step.what()) {
                     case APPLY ->
@@ -198,7 +213,13 @@ class IdempotentApplyTest {
                     case FINISH_CHECKPOINT -> life.finishCheckpoint();
                     case CRASH -> {
                         life.crash();
-                        replica = new ReplicaStateMachine(life.store(), new KvApplication(), LIMITS);
+                        replica = new ReplicaStateMachine(
+                                life.store(),
+                                new KvApplication(),
+                                LIMITS,
+                                LogBeginning.of(LogVersions.FIRST),
+                                EntryVerdicts.NONE,
+                                EntryJournal.NONE);
                     }
                 }
             }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.replica.EntryJournal;
+import io.quorate.statemachine.store.replica.EntryVerdicts;
+import io.quorate.statemachine.store.replica.LogBeginning;
 import io.quorate.statemachine.store.replica.LogChain;
 import io.quorate.statemachine.store.replica.ReplicaStateMachine;
 import io.quorate.statemachine.store.replica.StoredChain;
@@ -16,6 +19,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -42,8 +46,13 @@ class LogChainTest {
     }
 
     private static ReplicaStateMachine open(StateStore store, boolean keepsChain) {
-        ReplicaStateMachine replica =
-                new ReplicaStateMachine(store, new KvApplication(), SessionLimits.FEATURE_LEVEL_1);
+        ReplicaStateMachine replica = new ReplicaStateMachine(
+                store,
+                new KvApplication(),
+                SessionLimits.FEATURE_LEVEL_1,
+                LogBeginning.of(LogVersions.FIRST),
+                EntryVerdicts.NONE,
+                EntryJournal.NONE);
         if (keepsChain) {
             replica.keepChain();
         }

@@ -85,8 +85,13 @@ class StateCopyTest {
 
     /** A writer whose answers take more than a part. */
     private static void leaveALargeSession(StateStore primary) {
-        ReplicaStateMachine replica =
-                new ReplicaStateMachine(primary, new KvApplication(), SessionLimits.FEATURE_LEVEL_1);
+        ReplicaStateMachine replica = new ReplicaStateMachine(
+                primary,
+                new KvApplication(),
+                SessionLimits.FEATURE_LEVEL_1,
+                LogBeginning.of(LogVersions.FIRST),
+                EntryVerdicts.NONE,
+                EntryJournal.NONE);
         Bytes key = Bytes.utf8("large");
         Bytes wrong =
                 KvCommand.compareAndSet(key, Optional.empty(), Optional.empty()).encode();

@@ -8,6 +8,9 @@ import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.replica.EntryJournal;
+import io.quorate.statemachine.store.replica.EntryVerdicts;
+import io.quorate.statemachine.store.replica.LogBeginning;
 import io.quorate.statemachine.store.replica.ReplicaStateMachine;
 import io.quorate.statemachine.store.replica.StoredOutcomes;
 import io.quorate.tests.kit.MemoryStateStores;
@@ -63,7 +66,13 @@ class StoredOutcomesTest {
     }
 
     private void restart() {
-        replica = new ReplicaStateMachine(store, new KvApplication(), SessionLimits.FEATURE_LEVEL_1);
+        replica = new ReplicaStateMachine(
+                store,
+                new KvApplication(),
+                SessionLimits.FEATURE_LEVEL_1,
+                LogBeginning.of(LogVersions.FIRST),
+                EntryVerdicts.NONE,
+                EntryJournal.NONE);
     }
 
     private void commit(List<LogRecord> records) {

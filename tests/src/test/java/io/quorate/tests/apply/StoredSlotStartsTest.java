@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.replica.EntryJournal;
+import io.quorate.statemachine.store.replica.EntryVerdicts;
+import io.quorate.statemachine.store.replica.LogBeginning;
 import io.quorate.statemachine.store.replica.ReplicaStateMachine;
 import io.quorate.statemachine.store.replica.StoredSlotStarts;
 import io.quorate.tests.kit.MemoryStateStores;
@@ -41,7 +44,13 @@ class StoredSlotStartsTest {
     @BeforeEach
     void open(@TempDir Path directory) {
         store = new MemoryStateStores().open(directory.resolve("live"), Optional.empty());
-        replica = new ReplicaStateMachine(store, new KvApplication(), SessionLimits.FEATURE_LEVEL_1);
+        replica = new ReplicaStateMachine(
+                store,
+                new KvApplication(),
+                SessionLimits.FEATURE_LEVEL_1,
+                LogBeginning.of(LogVersions.FIRST),
+                EntryVerdicts.NONE,
+                EntryJournal.NONE);
         commit(LogRecord.sessionless(EntryKind.VERSIONS, new LogVersions(VersionSupport.SLOTS, 1).encode()));
         commit(CREATE);
     }

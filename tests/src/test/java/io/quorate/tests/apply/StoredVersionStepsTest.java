@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.replica.EntryJournal;
+import io.quorate.statemachine.store.replica.EntryVerdicts;
+import io.quorate.statemachine.store.replica.LogBeginning;
 import io.quorate.statemachine.store.replica.ReplicaStateMachine;
 import io.quorate.tests.cluster.VersionedCounter;
 import io.quorate.tests.kit.MemoryStateStores;
@@ -39,7 +42,12 @@ class StoredVersionStepsTest {
 
     private ReplicaStateMachine restart() {
         return new ReplicaStateMachine(
-                store, new VersionedCounter(VersionedCounter.Build.NEW), SessionLimits.FEATURE_LEVEL_1);
+                store,
+                new VersionedCounter(VersionedCounter.Build.NEW),
+                SessionLimits.FEATURE_LEVEL_1,
+                LogBeginning.of(LogVersions.FIRST),
+                EntryVerdicts.NONE,
+                EntryJournal.NONE);
     }
 
     private void raise(int level, int version) {

@@ -471,7 +471,10 @@ class TimersAndFencesTest {
         replica.machine = new ReplicaStateMachine(
                 recordingReads(StateStore.class, replica.store, reads),
                 replica.application,
-                SessionLimits.FEATURE_LEVEL_1);
+                SessionLimits.FEATURE_LEVEL_1,
+                LogBeginning.of(LogVersions.FIRST),
+                EntryVerdicts.NONE,
+                EntryJournal.NONE);
         assertThat(reads).contains("get", "scan").hasSizeLessThan(20);
         reads.clear();
         replica.commit(KvCommand.put(KEY, KEY));

@@ -236,9 +236,7 @@ public final class CheckpointDownload<T> {
             return true;
         } catch (CallFailedException e) {
             long worthNanos = Math.max(lastChunkNanos - firstOfferNanos, (totalBytes - missingBytes) * NANOS_PER_BYTE);
-            if (offer == null
-                    || !offer.resumable()
-                    || System.nanoTime() - lastChunkNanos > Math.min(worthNanos, MAX_OUTAGE_NANOS)) {
+            if (offer == null || System.nanoTime() - lastChunkNanos > Math.min(worthNanos, MAX_OUTAGE_NANOS)) {
                 throw e;
             }
             return false;
@@ -254,9 +252,6 @@ public final class CheckpointDownload<T> {
             lastChunkNanos = firstOfferNanos;
         } else if (before.id() == next.id()) {
             return;
-        }
-        if (!next.resumable()) {
-            parts.delete();
         }
         nextFile = 0;
         completeBytes = 0;

@@ -9,15 +9,14 @@ import java.util.Optional;
 
 /**
  * A checkpoint that a member holds ready for a transfer. On the wire it is its components in order, as {@link Encoder} writes them.
- * Only a resumable offer ends with the files' checksums, because release 0.5 refuses further bytes.
+ * The files' checksums come last.
  *
  * @param id names the transfer in later requests
  * @param epoch the epoch under which the node keeps the checkpoint
  * @param index the last index that the checkpoint covers
  * @param note what the engine must know at that index
- * @param resumable whether both ends can compare files
  */
-record CheckpointOffer(long id, long epoch, long index, Bytes note, List<Part> files, boolean resumable) {
+record CheckpointOffer(long id, long epoch, long index, Bytes note, List<Part> files) {
     /**
      * One file.
      *
@@ -56,9 +55,7 @@ record CheckpointOffer(long id, long epoch, long index, Bytes note, List<Part> f
     Bytes encode() {
         Encoder out = new Encoder().u64(id).number(epoch).number(index).bytes(note);
         out.list(files, (to, file) -> to.text(file.name()).number(file.sizeBytes()));
-        if (resumable) {
-            files.forEach(file -> out.optional(file.crc32c(), Encoder::i32));
-        }
+        files.forEach(file -> out.optional(file.crc32c(), Encoder::i32));
         return out.toBytes();
     }
 
@@ -72,10 +69,7 @@ record CheckpointOffer(long id, long epoch, long index, Bytes note, List<Part> f
         long index = in.counter();
         Bytes note = in.bytes();
         List<Part> files = new ArrayList<>(in.list(from -> new Part(from.text(), from.counter())));
-        boolean resumable = in.remaining() > 0;
-        if (resumable) {
-            files.replaceAll(file -> new Part(file.name(), file.sizeBytes(), in.optional(Decoder::i32)));
-        }
-        return new CheckpointOffer(id, epoch, index, note, files, resumable);
+        files.replaceAll(file -> new Part(file.name(), file.sizeBytes(), in.optional(Decoder::i32)));
+        return new CheckpointOffer(id, epoch, index, note, files);
     }
 }

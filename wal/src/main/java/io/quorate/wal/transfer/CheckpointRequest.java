@@ -12,8 +12,8 @@ import java.util.UUID;
  * version:1 step:1 group:16 transfer:8 file:4 offset:8
  * </pre>
  *
- * <p>In {@code BEGIN} and {@code END}, a file number of 1 says that the receiver can resume. Release 0.5 sends 0 there, and ignores it.
- * In {@code BEGIN}, 2 also says that the receiver has a part of the checkpoint at the offset.
+ * <p>In {@code END}, a file number of 1 says that the receiver wants to resume.
+ * In {@code BEGIN}, it is 1, or 2 if the receiver has a part of the checkpoint at the offset.
  */
 public record CheckpointRequest(Step step, UUID group, long transfer, int file, long offset) {
     private static final byte VERSION = 1;
@@ -23,7 +23,7 @@ public record CheckpointRequest(Step step, UUID group, long transfer, int file, 
     /** The ordinal is the code on the wire. */
     public enum Step {
         /**
-         * Answered with a {@link CheckpointOffer}. The offset is the lowest index that is of use to the receiver. One that can resume
+         * Answered with a {@link CheckpointOffer}. The offset is the lowest index that is of use to the receiver. The receiver
          * names itself in place of a transfer, and gets an empty answer while the sender has no permit.
          */
         BEGIN,
@@ -31,7 +31,7 @@ public record CheckpointRequest(Step step, UUID group, long transfer, int file, 
         READ,
         /** Frees the sender's permit, and also its links unless the receiver wants to resume. */
         END,
-        /** Answered with the {@link BlockDigests} of the next blocks of a file, of eight bytes each. The offer must be resumable. */
+        /** Answered with the {@link BlockDigests} of the next blocks of a file, of eight bytes each. */
         COMPARE
     }
 

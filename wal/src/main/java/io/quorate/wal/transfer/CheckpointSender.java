@@ -155,7 +155,7 @@ public final class CheckpointSender {
 
     private Bytes begin(CheckpointRequest request) throws IOException {
         for (Transfer earlier : transfers.values()) {
-            if (request.resumes() && earlier.receiver == request.transfer() && earlier.group.equals(request.group())) {
+            if (earlier.receiver == request.transfer() && earlier.group.equals(request.group())) {
                 if (earlier.offer.index() >= request.offset()) {
                     return earlier.use().isPresent() ? earlier.offer.encode() : Bytes.EMPTY;
                 }
@@ -164,10 +164,7 @@ public final class CheckpointSender {
         }
         Optional<Permit> permit = budget.sending().tryAcquire(source.isUrgent(request.group()));
         if (permit.isEmpty()) {
-            if (request.resumes()) {
-                return Bytes.EMPTY;
-            }
-            throw busy();
+            return Bytes.EMPTY;
         }
         long id = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
         Transfer transfer;
@@ -195,7 +192,7 @@ public final class CheckpointSender {
                 && !source.checksumsOf(begun.get().checkpoint().directory()).isEmpty()) {
             StateCheckpoint old = begun.get().checkpoint();
             List<Part> files = link(old.directory(), linksOf(id));
-            return new CheckpointOffer(id, old.epoch(), old.index(), begun.get().note(), files, true);
+            return new CheckpointOffer(id, old.epoch(), old.index(), begun.get().note(), files);
         }
         return offerNewest(id, request);
     }
@@ -213,7 +210,7 @@ public final class CheckpointSender {
         if (source.newest(request.group()).checkpoint().index() != checkpoint.index()) {
             throw new IOException("the checkpoint was replaced while its transfer began");
         }
-        return new CheckpointOffer(id, checkpoint.epoch(), checkpoint.index(), newest.note(), files, request.resumes());
+        return new CheckpointOffer(id, checkpoint.epoch(), checkpoint.index(), newest.note(), files);
     }
 
     private Path linksOf(long id) {

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
-import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.engine.CopyRoom;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.engine.TransferBudget;
@@ -470,30 +469,5 @@ class CheckpointDownloadTest {
 
         assertThat(required).containsExactly(3L * MIB + 5, 2L * MIB + 5);
         assertThat(root.resolve("in")).isEmptyDirectory();
-    }
-
-    @Test
-    void aSenderThatCannotResumeIsNeverAskedToCompare() throws IOException {
-        cutAfter(4);
-        startSender();
-        sentBytes.set(0);
-
-        assertComplete(fetch(request -> {
-            assertThat(request.step()).isNotEqualTo(Step.COMPARE);
-            return deliver(request.step() == Step.BEGIN ? new CheckpointRequest(Step.BEGIN, GROUP, 0, 0, 0) : request);
-        }));
-        assertThat(sentBytes).hasValue(totalBytes());
-        assertThat(filesChecked).isFalse();
-    }
-
-    @Test
-    void aReceiverThatCannotResumeGetsTheOfferThatItKnowsOrAnError() {
-        CheckpointRequest begin = new CheckpointRequest(Step.BEGIN, GROUP, 0, 0, 0);
-        Bytes offer = CheckpointRequest.verified(deliver(begin).join());
-
-        Encoder known = new Encoder().u64(offer.longAt(0)).number(3).number(40).bytes(NOTE);
-        known.number(3).text("a").number(3 * MIB).text("empty").number(0);
-        assertThat(offer).isEqualTo(known.text("sub/b").number(4 * MIB + 5).toBytes());
-        assertThatThrownBy(deliver(begin)::join).hasMessageContaining("busy with 1 other");
     }
 }

@@ -18,7 +18,7 @@ class CheckpointOfferTest {
 
     @Test
     void anOfferThatIsCutOffIsRefused() {
-        Bytes whole = new CheckpointOffer(1, 2, 40, Bytes.utf8("note"), List.of(new Part("a", 4)), false).encode();
+        Bytes whole = new CheckpointOffer(1, 2, 40, Bytes.utf8("note"), List.of(new Part("a", 4))).encode();
         for (int length = 0; length < whole.length(); length++) {
             Bytes cut = whole.slice(0, length);
             assertThatThrownBy(() -> CheckpointOffer.decode(cut)).isInstanceOf(CorruptFormatException.class);

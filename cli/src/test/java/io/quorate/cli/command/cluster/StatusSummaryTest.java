@@ -272,7 +272,7 @@ class StatusSummaryTest {
                 registered(1, 2, 3),
                 shards(record("orders", "ACTIVE", 1, 2, 3)),
                 up(1, replica("orders", 1, 2)),
-                up(2, replica("orders", 2, 2).put("problem", problem)),
+                up(2, replica("orders", 2, 2).put("problem", problem).put("problemKind", "WARNING")),
                 up(3, replica("orders", 3, 2).put("problem", "disk full")));
         assertThat(summary.state()).isEqualTo("degraded");
         assertThat(summary.text()).contains(problem, "all shards serve, but not if one more voter is lost: orders");
@@ -443,8 +443,6 @@ class StatusSummaryTest {
             /shards/0 | `superseded`:true                                        | 5 | shard_down replica_missing
             /shards/0 | `fenced`:true                                            | 5 | primary_fenced
             /shards/0 | `committedIndex`:1001                                    | 7 | replica_behind shard_at_risk
-            /shards/0 | `problem`:`warning: x`                                   | 7 | replica_problem
-            /shards/0 | `problem`:`warning: its log has forked from that of n1`  | 7 | replica_diverged
             /shards/0 | `problem`:`x`,`problemKind`:`WARNING`                    | 7 | replica_problem
             /shards/0 | `problem`:`x`,`problemKind`:`DISPUTED`                   | 7 | replica_diverged
             /shards/0 | `problem`:`x`,`problemKind`:`DIVERGED`                   | 5 | shard_down replica_diverged

@@ -304,14 +304,6 @@ final class RecoveryRun {
             awaitSetAside(next, peer);
             admin.addPeer(next.shard(), peer.address(), peer.role());
         }
-        for (SurvivingReplica replica : superseded(next)) {
-            // Nodes after release 0.2 delete these or set them aside when the recovery finishes.
-            if (census.inventoryOf(replica.peer()).knowledge().isEmpty()
-                    && replica.open()
-                    && replica.shard().generation().recovered().equals(next.generation())) {
-                call(replica.peer(), ShardOps.CLOSE, new ShardOps.Close(replica.shard(), Optional.empty()));
-            }
-        }
     }
 
     /** A survivor sets its old replica aside when it joins. That reads the whole state, which may outlast the timeout of an addition. */

@@ -241,18 +241,11 @@ final class Survivors {
     }
 
     private ShardDescriptor newMetadata() {
-        List<NodeId> outdated = inventories.keySet().stream()
-                .filter(peer -> inventories.get(peer).knowledge().isEmpty())
-                .map(PeerId::node)
-                .toList();
-        if (!outdated.isEmpty() || registered().isEmpty()) {
+        if (registered().isEmpty()) {
             throw new AdminException(
                     AdminError.NO_METADATA,
                     "none of the survivors " + addresses.keySet()
-                            + " has the metadata shard; give the address of one that has"
-                            + (outdated.isEmpty()
-                                    ? ""
-                                    : ". If there is none, upgrade " + outdated + " so that it can be rebuilt"));
+                            + " has the metadata shard; give the address of one that has");
         }
         // Without facts, the lost peers bound the number of earlier recoveries.
         Generation last = knowledge.metadataGeneration().orElseGet(() -> Stream.iterate(

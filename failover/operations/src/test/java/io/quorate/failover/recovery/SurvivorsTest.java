@@ -66,7 +66,6 @@ class SurvivorsTest {
         private String members = "";
         private String removed = "";
         private String fenced = "";
-        private boolean outdated;
         private RecoveryIntent intent = new RecoveryIntent(List.of(), List.of(), false);
 
         Node(int number) {
@@ -112,7 +111,7 @@ class SurvivorsTest {
                     ids(fenced),
                     Set.of(),
                     intent,
-                    outdated ? Optional.empty() : Optional.of(knowledge),
+                    Optional.of(knowledge),
                     damaged);
             return new NodeReport(
                     self.id(),
@@ -186,14 +185,6 @@ class SurvivorsTest {
         assertThat(resumed.shards().get(0).shard()).isEqualTo(shard("meta", RECOVERED, "23"));
         assertThat(Survivors.losesMetadata(resumed)).isTrue();
         assertThat(plan("12", node).shards().get(0).shard()).isEqualTo(shard("meta", 2_000_001, "3"));
-    }
-
-    @Test
-    void aSurvivorOfAnEarlierReleaseMustBeUpgradedBeforeARebuild() {
-        Node node = new Node(2).serves("orders", "12");
-        node.outdated = true;
-
-        assertThatThrownBy(() -> plan("1", node)).hasMessageContaining("upgrade [n2]");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.quorate.statemachine.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.core.Append;
+import io.quorate.statemachine.client.core.KnownAddresses;
 import io.quorate.statemachine.client.core.ShardAction;
 import io.quorate.statemachine.client.core.ShardCore;
 import io.quorate.statemachine.client.core.ShardEvent;
@@ -100,7 +101,8 @@ final class CoreSimulation {
         List<String> seeds = List.of(peers.get(0).address());
         WriterSettings settings =
                 new WriterSettings(60_000, 1 + random.nextInt(20), 250 * MILLI, 2_000 * MILLI, 10 * MILLI, 250 * MILLI);
-        ShardCore real = new ShardCore("orders", seeds, settings.withOrdered(ordered), new SplittableRandom(seed + 1));
+        ShardCore real = new ShardCore(
+                "orders", seeds, new KnownAddresses(), settings.withOrdered(ordered), new SplittableRandom(seed + 1));
         this.core = stepped.apply(real, settings.window());
         log.lead(peers.get(0).id());
     }

@@ -3,6 +3,7 @@ package io.quorate.statemachine.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.core.Append;
+import io.quorate.statemachine.client.core.KnownAddresses;
 import io.quorate.statemachine.client.core.ShardAction;
 import io.quorate.statemachine.client.core.ShardCore;
 import io.quorate.statemachine.client.core.ShardEvent;
@@ -33,6 +34,7 @@ class IdleSessionTest {
     private final ShardCore core = new ShardCore(
             "orders",
             List.of(LEADER.address()),
+            new KnownAddresses(),
             new WriterSettings(60_000, 100, SECOND, SECOND, 1, 1),
             new SplittableRandom(1));
     private final List<String> sent = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.quorate.statemachine.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.core.Append;
+import io.quorate.statemachine.client.core.KnownAddresses;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.client.core.ReadAnswer;
 import io.quorate.statemachine.client.core.ShardAction;
@@ -43,8 +44,12 @@ class MultiMasterCoreTest {
     private static final WriterSettings SETTINGS =
             new WriterSettings(60_000, 100, 250 * MILLI, 2 * SECOND, 10 * MILLI, 250 * MILLI);
 
-    private final ShardCore core =
-            new ShardCore("carts", PEERS.stream().map(Peer::address).toList(), SETTINGS, new SplittableRandom(1));
+    private final ShardCore core = new ShardCore(
+            "carts",
+            PEERS.stream().map(Peer::address).toList(),
+            new KnownAddresses(),
+            SETTINGS,
+            new SplittableRandom(1));
     private long now;
 
     private static Peer peer(int n) {

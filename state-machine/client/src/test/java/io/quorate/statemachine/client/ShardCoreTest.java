@@ -3,6 +3,7 @@ package io.quorate.statemachine.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.core.Append;
+import io.quorate.statemachine.client.core.KnownAddresses;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.client.core.ReadAnswer;
 import io.quorate.statemachine.client.core.ShardAction;
@@ -52,7 +53,8 @@ class ShardCoreTest {
     private static final WriterSettings SETTINGS =
             new WriterSettings(60_000, 100, 250 * MILLI, 2 * SECOND, 10 * MILLI, 250 * MILLI);
 
-    private ShardCore core = new ShardCore("orders", List.of(A, B), SETTINGS, new SplittableRandom(1));
+    private ShardCore core =
+            new ShardCore("orders", List.of(A, B), new KnownAddresses(), SETTINGS, new SplittableRandom(1));
     private long now = 5;
 
     /** Of the shard that the nodes serve now. */
@@ -185,7 +187,8 @@ class ShardCoreTest {
 
     @Test
     void anOrderedAppendThatAFullSessionRefusedIsNotOvertaken() {
-        core = new ShardCore("orders", List.of(A, B), SETTINGS.withOrdered(true), new SplittableRandom(1));
+        core = new ShardCore(
+                "orders", List.of(A, B), new KnownAddresses(), SETTINGS.withOrdered(true), new SplittableRandom(1));
         BatchSequencer log = new BatchSequencer(
                 new WriterSessions(new SessionLimits(1, 2, 1 << 20, 1 << 20, 60_000)),
                 AgreedVersions.first(),

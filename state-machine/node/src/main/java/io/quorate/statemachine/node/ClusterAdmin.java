@@ -295,7 +295,7 @@ public final class ClusterAdmin implements AutoCloseable {
      *     UNSUPPORTED} if the leader runs a version that cannot compare
      */
     public ShardMembers addPeer(ShardMembers expected, String address, Role role) {
-        return members.add(new MemberCondition(expected, MemberCondition.Scope.MEMBERS_AT_LEADER), address, role);
+        return members.add(new MemberCondition(expected, MemberCondition.Scope.MEMBERS), address, role);
     }
 
     /**
@@ -307,7 +307,7 @@ public final class ClusterAdmin implements AutoCloseable {
      *     cannot compare
      */
     public ShardMembers removePeer(ShardMembers expected, NodeId node) {
-        return members.remove(new MemberCondition(expected, MemberCondition.Scope.MEMBERS_AT_LEADER), node);
+        return members.remove(new MemberCondition(expected, MemberCondition.Scope.MEMBERS), node);
     }
 
     /**
@@ -339,7 +339,7 @@ public final class ClusterAdmin implements AutoCloseable {
      *     compare
      */
     public ShardMembers replacePeer(ShardMembers expected, NodeId old, String address) {
-        MemberCondition condition = new MemberCondition(expected, MemberCondition.Scope.MEMBERS_AT_LEADER);
+        MemberCondition condition = new MemberCondition(expected, MemberCondition.Scope.MEMBERS);
         return new PeerReplacement(calls, members, progress, condition, old).by(address);
     }
 

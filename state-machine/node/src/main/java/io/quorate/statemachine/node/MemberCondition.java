@@ -17,9 +17,6 @@ import java.util.Set;
 /**
  * What a caller expects of a shard's members while it changes one of them. Each attempt compares the leader's status with the
  * expectation, and then sends what it saw, which the leader compares again atomically with the change.
- *
- * <p>A leader of an older version ignores what is sent. Only the first comparison applies there, unless the scope refuses such a
- * leader.
  */
 record MemberCondition(ShardMembers expected, Scope scope) {
 
@@ -28,9 +25,7 @@ record MemberCondition(ShardMembers expected, Scope scope) {
         /** Only the shard's generation: the caller decides again if other members change. */
         GENERATION,
         /** All other members. */
-        MEMBERS,
-        /** All other members, and the leader must be one that compares. */
-        MEMBERS_AT_LEADER
+        MEMBERS
     }
 
     /** The members in a shard's status. */
@@ -43,9 +38,9 @@ record MemberCondition(ShardMembers expected, Scope scope) {
         return expected.shard();
     }
 
-    /** A condition on exactly these members, which asks as much of the leader as this one does. */
+    /** A condition on exactly these members. */
     MemberCondition withMembers(ShardMembers members) {
-        return new MemberCondition(members, scope == Scope.GENERATION ? Scope.MEMBERS : scope);
+        return new MemberCondition(members, Scope.MEMBERS);
     }
 
     /**
@@ -55,13 +50,6 @@ record MemberCondition(ShardMembers expected, Scope scope) {
      */
     ShardMembers checkOthers(ReplicaStatus leader, NodeId node) {
         ShardMembers seen = membersIn(leader);
-        if (scope == Scope.MEMBERS_AT_LEADER && !leader.comparesMembers()) {
-            throw new AdminException(
-                    AdminError.UNSUPPORTED,
-                    "the leader of shard " + shard() + " at "
-                            + leader.address()
-                            + " runs a version that cannot make a change of members conditional; upgrade it");
-        }
         boolean holds = scope == Scope.GENERATION
                 ? seen.generation().equals(expected.generation())
                 : seen.without(node).equals(expected.without(node));

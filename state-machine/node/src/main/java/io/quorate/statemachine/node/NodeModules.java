@@ -61,7 +61,7 @@ public final class NodeModules {
     public static ShardMembers removeKeepingPlace(ClusterAdmin admin, ShardMembers expected, NodeId node) {
         return admin.memberChanges()
                 .remove(
-                        new MemberCondition(expected, MemberCondition.Scope.MEMBERS_AT_LEADER),
+                        new MemberCondition(expected, MemberCondition.Scope.MEMBERS),
                         node,
                         MemberChanges.Purpose.REPLACE);
     }

@@ -365,19 +365,6 @@ class MemberChangesTest {
         assertThat(removals).containsExactly("n1");
     }
 
-    /** These nodes do not say that they compare members, as those of the first release do not. */
-    @Test
-    void anExplicitConditionIsRefusedByALeaderThatCannotEnforceIt() {
-        MemberChanges changes = new MemberChanges(calls, PATIENCE, line -> {});
-        MemberCondition condition =
-                new MemberCondition(changes.members(SHARD), MemberCondition.Scope.MEMBERS_AT_LEADER);
-
-        assertThatThrownBy(() -> changes.remove(condition, new NodeId("n3")))
-                .isInstanceOfSatisfying(
-                        AdminException.class, e -> assertThat(e.error()).isEqualTo("UNSUPPORTED"));
-        assertThat(removals).isEmpty();
-    }
-
     @Tag("integration")
     @Test
     void aRemovalChecksTheQuorumAgainIfTheMembersChangeBeforeIt() {

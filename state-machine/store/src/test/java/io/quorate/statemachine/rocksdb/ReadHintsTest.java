@@ -7,6 +7,9 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
+import io.quorate.statemachine.store.replica.EntryJournal;
+import io.quorate.statemachine.store.replica.EntryVerdicts;
+import io.quorate.statemachine.store.replica.LogBeginning;
 import io.quorate.statemachine.store.replica.ReplicaStateMachine;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
@@ -18,6 +21,7 @@ import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -95,8 +99,13 @@ class ReadHintsTest {
         SplittableRandom random = new SplittableRandom(1);
         List<AppendOutcome> outcomes = new ArrayList<>();
         try (ManagedStore store = (ManagedStore) stores.open(directory.resolve("live"), Optional.empty())) {
-            ReplicaStateMachine replica =
-                    new ReplicaStateMachine(store, new Mixer(hint), SessionLimits.FEATURE_LEVEL_1);
+            ReplicaStateMachine replica = new ReplicaStateMachine(
+                    store,
+                    new Mixer(hint),
+                    SessionLimits.FEATURE_LEVEL_1,
+                    LogBeginning.of(LogVersions.FIRST),
+                    EntryVerdicts.NONE,
+                    EntryJournal.NONE);
             replica.prefetchWith(keys -> {
                 Map<Bytes, Bytes> values = store.fetch(keys, readers);
                 fetchedValues += values.size();

@@ -10,6 +10,9 @@ import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.statemachine.store.replica.EntryJournal;
+import io.quorate.statemachine.store.replica.EntryVerdicts;
+import io.quorate.statemachine.store.replica.LogBeginning;
 import io.quorate.statemachine.store.replica.ReplicaStateMachine;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
@@ -21,6 +24,7 @@ import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,7 +142,12 @@ class ResumedStoreTest {
         CheckpointDamageTest.flip(file(".sst"), 100_000);
         try (StateStore store = resume()) {
             ReplicaStateMachine replica = new ReplicaStateMachine(
-                    store, new Scanning("scanning", applicationCatches), SessionLimits.FEATURE_LEVEL_1);
+                    store,
+                    new Scanning("scanning", applicationCatches),
+                    SessionLimits.FEATURE_LEVEL_1,
+                    LogBeginning.of(LogVersions.FIRST),
+                    EntryVerdicts.NONE,
+                    EntryJournal.NONE);
             EntryBatch batch = new EntryBatch(
                     new ClusterId(new UUID(1, 1)),
                     Generation.FIRST,

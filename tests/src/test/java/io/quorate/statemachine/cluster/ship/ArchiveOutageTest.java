@@ -32,6 +32,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -100,8 +101,13 @@ class ArchiveOutageTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
             ManagedShard leader = cluster.leader(cluster.found(1, "s1", Ledger.NAME));
-            Archiver archiver =
-                    new Archiver(slotOf(leader), place -> remote, new Backoff(1, 1000), 7, new ThreadOwner());
+            Archiver archiver = new Archiver(
+                    slotOf(leader),
+                    new ShippingConfig(Optional.empty(), place -> remote, Optional.empty()),
+                    new Backoff(1, 1000),
+                    7,
+                    new ThreadOwner(),
+                    new RunningArchives(any -> Optional.empty()));
             archiver.start();
             try {
                 Lsn before = append(leader);
@@ -136,10 +142,11 @@ class ArchiveOutageTest {
             ManagedShard leader = cluster.leader(cluster.found(1, "s1", Ledger.NAME));
             Archiver archiver = new Archiver(
                     slotOf(leader),
-                    name -> new DirectoryArchiveStore(place),
+                    new ShippingConfig(Optional.empty(), name -> new DirectoryArchiveStore(place), Optional.empty()),
                     new Backoff(1, 1000),
                     7,
-                    new ThreadOwner());
+                    new ThreadOwner(),
+                    new RunningArchives(any -> Optional.empty()));
             archiver.start();
             try {
                 awaitConfirmed(leader, append(leader));

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
  * The chunks that a node holds of one group, as files of one directory. A file can be read once all of it was written, read again and synced,
@@ -36,12 +35,8 @@ public final class ChunkStore {
     private final Directory directory;
     private final ReadWriteLock renames;
 
-    public ChunkStore(UUID group, Directory directory) {
-        this(group, directory, new ReentrantReadWriteLock());
-    }
-
     /** @param renames the same for all that use the directory: files get their last name while nobody writes */
-    ChunkStore(UUID group, Directory directory, ReadWriteLock renames) {
+    public ChunkStore(UUID group, Directory directory, ReadWriteLock renames) {
         this.group = group;
         this.directory = directory;
         this.renames = renames;

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +30,7 @@ class ChunkStoreTest {
     }
 
     private static void write(SimulatedDisk disk) throws ChunkException {
-        ChunkStore store = new ChunkStore(GROUP, disk);
+        ChunkStore store = new ChunkStore(GROUP, disk, new ReentrantReadWriteLock());
         long there = store.handle(ChunkRequest.of(Operation.BEGIN, FILE, 0)).longAt(0);
         for (long stripe = there; stripe < STRIPES; stripe++) {
             store.handle(ChunkRequest.of(Operation.WRITE, FILE, frame(FILE, stripe)));
@@ -62,7 +63,7 @@ class ChunkStoreTest {
             assertThat(e).hasCauseInstanceOf(SimulatedDisk.PowerLoss.class);
         }
         SimulatedDisk found = disk.afterPowerLoss(new Random(seed));
-        ChunkStore store = new ChunkStore(GROUP, found);
+        ChunkStore store = new ChunkStore(GROUP, found, new ReentrantReadWriteLock());
         List<HeldChunks> held =
                 HeldChunks.decode(GROUP, store.handle(ChunkRequest.of(Operation.LIST, ChunkFile.before(GROUP), 0)));
         if (finished) {
@@ -99,7 +100,8 @@ class ChunkStoreTest {
             disk.rename(whole, part);
             disk.sync();
             disk.rename(part, whole); // the first has come so far
-            new ChunkStore(GROUP, disk).handle(ChunkRequest.of(Operation.FINISH, FILE, STRIPES));
+            new ChunkStore(GROUP, disk, new ReentrantReadWriteLock())
+                    .handle(ChunkRequest.of(Operation.FINISH, FILE, STRIPES));
             assertThat(disk.afterPowerLoss(new Random(seed)).names()).containsExactly(whole);
         }
     }
@@ -137,7 +139,7 @@ class ChunkStoreTest {
 
     @Test
     void aFileIsNotFinishedBeforeAllOfItIsThere() throws ChunkException {
-        ChunkStore store = new ChunkStore(GROUP, new SimulatedDisk());
+        ChunkStore store = new ChunkStore(GROUP, new SimulatedDisk(), new ReentrantReadWriteLock());
         assertProblem(Problem.MISSING, () -> store.handle(ChunkRequest.of(Operation.WRITE, FILE, frame(FILE, 0))));
         store.handle(ChunkRequest.of(Operation.BEGIN, FILE, 0));
         store.handle(ChunkRequest.of(Operation.WRITE, FILE, frame(FILE, 0)));
@@ -151,7 +153,7 @@ class ChunkStoreTest {
     @Test
     void filesAreListedInParts() throws ChunkException {
         SimulatedDisk disk = new SimulatedDisk();
-        ChunkStore store = new ChunkStore(GROUP, disk);
+        ChunkStore store = new ChunkStore(GROUP, disk, new ReentrantReadWriteLock());
         for (int version = 1; version <= 12; version++) {
             store.handle(ChunkRequest.of(Operation.BEGIN, new ChunkFile(GROUP, new Lsn(version), 0, Lsn.ZERO, 8), 0));
         }

@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -322,8 +323,8 @@ final class StripeWorld {
         header.copyTo(message, 0);
         request.frame().copyTo(message, header.length());
         try {
-            return CompletableFuture.completedFuture(
-                    new ChunkStore(group, node.disk).handle(ChunkRequest.decode(Bytes.wrap(message))));
+            return CompletableFuture.completedFuture(new ChunkStore(group, node.disk, new ReentrantReadWriteLock())
+                    .handle(ChunkRequest.decode(Bytes.wrap(message))));
         } catch (ChunkException e) {
             node.down = node.down || e.getCause() instanceof SimulatedDisk.PowerLoss;
             return CompletableFuture.failedFuture(e);

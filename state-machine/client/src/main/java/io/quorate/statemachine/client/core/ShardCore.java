@@ -38,13 +38,9 @@ public final class ShardCore {
     /**
      * @param shard name, for messages
      * @param seeds addresses to begin with, at least one
+     * @param cluster shares the addresses that the core learns with the other shards of its client
      * @param random for jitter
      */
-    public ShardCore(String shard, Collection<String> seeds, WriterSettings settings, RandomGenerator random) {
-        this(shard, seeds, new KnownAddresses(), settings, random);
-    }
-
-    /** Creates a core that shares the addresses that it learns with the other shards of its client. */
     public ShardCore(
             String shard,
             Collection<String> seeds,

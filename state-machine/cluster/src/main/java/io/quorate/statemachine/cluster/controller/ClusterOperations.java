@@ -253,8 +253,7 @@ public final class ClusterOperations {
                 .map(removal ->
                         record.declared().lowered(removal, record.descriptor().peers()))
                 .orElse(record.declared());
-        ShardRecord update = record.declaring(request.keepsPlaces() ? declared : DeclaredVoters.NONE)
-                .withMembers(request.peers());
+        ShardRecord update = record.declaring(declared).withMembers(request.peers());
         try {
             changeWith(joining(record, request.peers()), record.key(), Optional.of(before), update.write());
         } catch (AdminException e) {

@@ -164,7 +164,7 @@ public final class ShardOps {
 
     public record Name(String shard, Optional<UUID> group) {}
 
-    /** @param keepsPlaces false from a caller of release 0.3 or earlier, after whose change the shard should have exactly these members */
+    /** @param keepsPlaces always true; a leader of release 0.8 forgets the declared voters without it */
     public record Members(
             String shard,
             Generation generation,

@@ -7,7 +7,6 @@ import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveDamage;
 import io.quorate.wal.archive.ArchiveManifest;
 import io.quorate.wal.archive.ArchivePiece.Kind;
-import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.WallTimes;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.AppendOutcome.Rejected;
@@ -32,7 +31,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,18 +81,6 @@ final class Archiver extends RetryingSender {
     private boolean owesConfirmation = true;
     /** Whether an earlier sender of this slot has archived something; looked up once, where the archive is empty. */
     private Optional<Boolean> begun = Optional.empty();
-
-    /** One that may write to any place. */
-    Archiver(
-            SlotSource source, Function<String, ArchiveStore> stores, Backoff backoff, long seed, ThreadOwner threads) {
-        this(
-                source,
-                new ShippingConfig(Optional.empty(), stores, Optional.empty()),
-                backoff,
-                seed,
-                threads,
-                new RunningArchives(any -> Optional.empty()));
-    }
 
     Archiver(
             SlotSource source,

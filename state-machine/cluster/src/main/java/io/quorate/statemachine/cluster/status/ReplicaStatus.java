@@ -17,7 +17,6 @@ import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.LegacyMessages;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReplicaProblem;
@@ -35,7 +34,7 @@ import java.util.stream.Stream;
  * @param superseded whether its node does not let it serve
  * @param slots only in the brief form, where a leader also counts the stripe parts
  * @param address where it was found as the leader; otherwise empty
- * @param problemKind names the kind of {@code problem}; empty without one, and from a node of release 0.3 or earlier
+ * @param problemKind names the kind of {@code problem}; empty without one
  * @param catchingUp whether it leads, but has yet to apply entries of earlier leaders. What it reports of its state, such as
  *     {@code standby} and {@code appliedLsn}, may then be outdated
  * @param neededVersions absent for a witness and a gossip replica, in the brief form, and from a node of release 0.3 or earlier
@@ -92,12 +91,10 @@ public record ReplicaStatus(
     @Internal
     public Optional<ReplicaProblem> classifiedProblem() {
         return problem.map(text -> new ReplicaProblem(
-                problemKind.isEmpty()
-                        ? LegacyMessages.kindOf(text)
-                        : Stream.of(ReplicaProblem.Kind.values())
-                                .filter(kind -> kind.name().equals(problemKind))
-                                .findFirst()
-                                .orElse(ReplicaProblem.Kind.FAILED),
+                Stream.of(ReplicaProblem.Kind.values())
+                        .filter(kind -> kind.name().equals(problemKind))
+                        .findFirst()
+                        .orElse(ReplicaProblem.Kind.FAILED),
                 text));
     }
 

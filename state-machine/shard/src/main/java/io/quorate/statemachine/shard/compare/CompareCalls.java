@@ -33,11 +33,11 @@ record CompareCalls(PeerId self, PeerTransport transport) {
         SCAN,
         /** Ends the comparison, with the digests of all replicas that the recipient may be compared with. */
         FINISH,
-        /** Asks which build computes the digests of an own state. It has only the group, and gets a text. Release 0.3 lacks this kind and the next. */
+        /** Asks which build computes the digests of an own state. It has only the group, and gets a text. */
         BUILD,
         /** As {@link #PIN}, followed by the build that the coordinator expects, and a flag that says whether it runs in the background. */
         PIN_OWN,
-        /** As a slow {@link #SCAN}, but of one {@link KeyRange}, whose first key and budget follow. Release 0.5 lacks this kind. */
+        /** As a slow {@link #SCAN}, but of one {@link KeyRange}, whose first key and budget follow. */
         SCAN_RANGE,
         /** A list of reports of {@link OutcomeExchange}, which is answered by those of the same groups. Release 0.7 lacks this kind. */
         OUTCOMES

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 /**
  * Coordinates one comparison of a shard's states: all replicas pin the same position, read it, and learn each other's digests. Nothing is
  * written to the log. On a busy shard, the position is an index slightly ahead of all replicas. In the background, they read only the range of
- * keys after the bookmark, unless the state is an application's own or a replica's release knows no ranges. Blocking; one thread runs it.
+ * keys after the bookmark, unless the state is an application's own. Blocking; one thread runs it.
  */
 final class StateComparison {
     private static final long POLL_MILLIS = 50;
@@ -116,8 +116,8 @@ final class StateComparison {
         int needed = Math.min(2, holders.size());
         learnBuilds(holders);
         align();
-        if (active.size() >= needed && !scan()) {
-            return run(confirm);
+        if (active.size() >= needed) {
+            scan();
         }
         if (active.size() < needed) {
             List.copyOf(active.keySet())
@@ -227,15 +227,11 @@ final class StateComparison {
                 .orElse(List.of());
     }
 
-    /** Returns false if a replica has refused a range, so that all must begin again with the whole state. */
-    private boolean scan() throws InterruptedException {
+    private void scan() throws InterruptedException {
         if (rangeBytes.isEmpty()) {
             ask(Kind.SCAN, body().flag(throttled));
         } else {
             ask(Kind.SCAN_RANGE, body().bytes(from).number(rangeBytes.getAsLong()));
-            if (rangeBytes.isEmpty()) {
-                return false;
-            }
         }
         scanning = true;
         for (long millis = POLL_MILLIS;
@@ -250,7 +246,6 @@ final class StateComparison {
             ask(Kind.POLL, body());
         }
         scanning = false;
-        return true;
     }
 
     /** Replicas that differ may end their ranges at different keys. The lowest one leaves no key out. */
@@ -313,14 +308,11 @@ final class StateComparison {
                 }
             } catch (ExecutionException e) {
                 int allowed = scanning && CompareCalls.isTimeout(e) ? MAX_SCAN_TIMEOUTS : MAX_MISSED_POLLS;
-                if (kind == Kind.SCAN_RANGE && CompareCalls.isRefused(e)) {
-                    rangeBytes = OptionalLong.empty();
-                    from = Bytes.EMPTY;
-                } else if (kind != Kind.POLL || missed.merge(peer, 1, Integer::sum) >= allowed) {
+                if (kind != Kind.POLL || missed.merge(peer, 1, Integer::sum) >= allowed) {
                     drop(
                             peer,
                             CompareCalls.isUnsupported(e)
-                                    ? "its node runs an older build, or serves no shards"
+                                    ? "its node serves no shards"
                                     : "its node does not answer: "
                                             + e.getCause().getMessage());
                 }

@@ -113,7 +113,7 @@ final class StateScans {
         return scan.state();
     }
 
-    /** @param build empty if the coordinator runs release 0.3, which takes any two digests for comparable */
+    /** @param build empty if the coordinator has not learned this replica's build */
     private static StateScan pinOwn(ComparedReplica replica, long index, Optional<String> build, boolean background) {
         OwnStateStore own = replica.pins.ownState().orElseThrow(() -> StateReader.unavailable("its state is closed"));
         if (build.isEmpty() && own.isAheadOfItsShard()) {

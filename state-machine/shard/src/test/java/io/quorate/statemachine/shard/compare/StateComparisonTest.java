@@ -309,17 +309,6 @@ class StateComparisonTest {
     }
 
     @Test
-    void aReplicaThatRefusesRangesMakesAllReadTheWholeState() throws Exception {
-        start(3);
-        range(0);
-        members.get(2).fault = kind -> kind == Kind.SCAN_RANGE ? Status.ABORTED : Status.OK;
-        assertEqual(range(0), 8);
-
-        members.get(2).put("k0", "no");
-        assertThat(range(0)).extracting(Replica::result).containsExactly(EQUAL, EQUAL, DIFFERENT);
-    }
-
-    @Test
     void aReplicaThatFailsIsLeftOutOfTheRangeAndNoRangeIsSkippedWithoutAComparison() throws Exception {
         start(3);
         members.get(2).fault = kind -> kind == Kind.SCAN_RANGE ? Status.UNAVAILABLE : Status.OK;

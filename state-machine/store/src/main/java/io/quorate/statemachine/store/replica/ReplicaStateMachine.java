@@ -117,11 +117,6 @@ public final class ReplicaStateMachine {
     private Consumer<Lsn> beforeEntry = lsn -> {};
     private Optional<StoredChain> chain = Optional.empty();
 
-    /** Continues from the position of the store, for a log that begins with {@link LogVersions#FIRST}. */
-    public ReplicaStateMachine(StateStore store, Application application, SessionLimits limits) {
-        this(store, application, limits, LogBeginning.of(LogVersions.FIRST), EntryVerdicts.NONE, EntryJournal.NONE);
-    }
-
     /**
      * Continues from the position of the store. Whether its versions are supported shows at {@link #checkVersions} or at the
      * first batch.
