@@ -1,5 +1,6 @@
 package io.quorate.gossip.engine;
 
+import io.quorate.wal.log.Sha256;
 import io.quorate.gossip.conflict.KeyQueries;
 import io.quorate.gossip.storage.ReplicaLog;
 import io.quorate.topology.ShardDescriptor;
@@ -28,7 +29,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -232,19 +232,15 @@ final class GossipGroup implements MultiMasterGroup {
 
     private static Fingerprint fingerprint(
             ReplicaStore.View snapshot, Bytes from, BiPredicate<Bytes, Bytes> continues) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            long[] keys = {0};
-            KeyQueries.visitLive(StoredKeys.keysOf(snapshot), from, (key, value) -> {
-                digest.update(new Encoder().bytes(key).bytes(value).toBytes().buffer());
-                keys[0]++;
-                return continues.test(key, value);
-            });
-            long applied = StoredKeys.vectorOf(snapshot.position()).count();
-            return new Fingerprint(applied, HexFormat.of().formatHex(digest.digest()), keys[0]);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM has no SHA-256", e);
-        }
+        MessageDigest digest = Sha256.newDigest();
+        long[] keys = {0};
+        KeyQueries.visitLive(StoredKeys.keysOf(snapshot), from, (key, value) -> {
+            digest.update(new Encoder().bytes(key).bytes(value).toBytes().buffer());
+            keys[0]++;
+            return continues.test(key, value);
+        });
+        long applied = StoredKeys.vectorOf(snapshot.position()).count();
+        return new Fingerprint(applied, HexFormat.of().formatHex(digest.digest()), keys[0]);
     }
 
     @Override

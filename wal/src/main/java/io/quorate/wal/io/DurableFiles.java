@@ -231,6 +231,13 @@ public final class DurableFiles {
         syncDirectory(parentOf(root));
     }
 
+    /** Returns the path if it exists, even as a broken link, and otherwise the nearest one above it that does. */
+    public static Path nearestExisting(Path path) {
+        return Files.exists(path, LinkOption.NOFOLLOW_LINKS) || path.getParent() == null
+                ? path
+                : nearestExisting(path.getParent());
+    }
+
     private static void walk(Path root, Step step, SimpleFileVisitor<Path> visitor) throws DurabilityException {
         try {
             Files.walkFileTree(root, visitor);

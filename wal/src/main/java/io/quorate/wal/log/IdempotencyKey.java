@@ -1,8 +1,6 @@
 package io.quorate.wal.log;
 
 import io.quorate.topology.api.Stable;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * A writer's name for one append, with which any client can repeat it safely. All writers of a shard share one space of keys, so use a
@@ -34,12 +32,6 @@ public record IdempotencyKey(String value) {
 
     /** Returns the first half of the SHA-256 of a key or a command. */
     public static Bytes digestOf(Bytes bytes) {
-        try {
-            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-            sha256.update(bytes.buffer());
-            return Bytes.wrap(sha256.digest(), 0, DIGEST_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM has no SHA-256", e);
-        }
+        return Bytes.wrap(Sha256.of(bytes), 0, DIGEST_BYTES);
     }
 }

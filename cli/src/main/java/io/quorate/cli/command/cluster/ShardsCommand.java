@@ -1,5 +1,6 @@
 package io.quorate.cli.command.cluster;
 
+import io.quorate.cli.command.support.PlacementOptions;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.quorate.cli.command.recovery.ShardsSplitCommand;
 import io.quorate.cli.command.support.CommandGroup;
@@ -11,7 +12,6 @@ import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.Consensus;
-import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.LogVersions;
@@ -133,20 +133,8 @@ public final class ShardsCommand extends CommandGroup {
                 description = "kv, log, or another application that the nodes have loaded. Default: ${DEFAULT-VALUE}")
         private String application;
 
-        @Option(
-                names = "--nodes",
-                paramLabel = "NODE",
-                split = ",",
-                description = "Names of the nodes that shall have a copy. Default: the least loaded ones.")
-        private List<NodeId> nodes = List.of();
-
-        @Option(
-                names = "--replicas",
-                paramLabel = "N",
-                defaultValue = "3",
-                converter = Converters.Count.class,
-                description = "How many nodes have a copy, without --nodes. Default: ${DEFAULT-VALUE} nodes")
-        private int replicas;
+        @Mixin
+        private PlacementOptions placement;
 
         @Mixin
         private EngineOptions engine;
@@ -157,7 +145,7 @@ public final class ShardsCommand extends CommandGroup {
         @Override
         public void run() {
             Consensus consensus = conflicts.apply(engine.consensus());
-            ShardInfo created = ask(admin -> admin.createShard(shard, application, nodes, replicas, consensus));
+            ShardInfo created = ask(admin -> admin.createShard(shard, application, placement.nodes(), placement.replicas(), consensus));
             boolean existed = created.state() == ShardInfo.State.ACTIVE;
             printResult(created, "shard " + shard + (existed ? " exists already, on" + members(created) : " is ready"));
         }

@@ -1,5 +1,6 @@
 package io.quorate.cli.command.recovery;
 
+import io.quorate.cli.command.support.PlacementOptions;
 import io.quorate.cli.command.raid.OnObjects;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
@@ -18,7 +19,6 @@ import io.quorate.statemachine.node.ShardRestore;
 import io.quorate.statemachine.node.ShardRestore.Restored;
 import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.topology.NodeId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveManifest;
 import io.quorate.wal.archive.SnapshotFile;
@@ -111,20 +111,8 @@ public final class RestoreCommand extends OnObjects implements Callable<Integer>
                     "Restore nothing later than this, as 2026-12-18T09:59:00Z; by the clocks of the shard's leaders. Default: all.")
     private Instant time;
 
-    @Option(
-            names = "--nodes",
-            paramLabel = "NODE",
-            split = ",",
-            description = "Names of the nodes that shall have a copy. Default: the least loaded ones.")
-    private List<NodeId> nodes = List.of();
-
-    @Option(
-            names = "--replicas",
-            paramLabel = "N",
-            defaultValue = "3",
-            converter = Converters.Count.class,
-            description = "How many nodes have a copy, without --nodes. Default: ${DEFAULT-VALUE} nodes")
-    private int replicas;
+    @Mixin
+    private PlacementOptions placement;
 
     @Mixin
     private EngineOptions engine;
@@ -399,7 +387,7 @@ public final class RestoreCommand extends OnObjects implements Callable<Integer>
     }
 
     private Restored restore(ShardRestore restore, ArchiveManifest manifest) {
-        ShardRecord reserved = restore.reserve(shard(), nodes, replicas, engine.consensus(), source());
+        ShardRecord reserved = restore.reserve(shard(), placement.nodes(), placement.replicas(), engine.consensus(), source());
         try {
             restore.load(reserved);
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.quorate.cli.command.recovery;
 
+import io.quorate.cli.command.support.PlacementOptions;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.BatchOptions;
@@ -20,7 +21,6 @@ import io.quorate.statemachine.cluster.ship.ShipTarget;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.Consensus;
-import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.Compression;
@@ -83,20 +83,8 @@ public final class StandbyCommand extends CommandGroup {
                 description = "The primary's application. Default: ${DEFAULT-VALUE}")
         private String application;
 
-        @Option(
-                names = "--nodes",
-                paramLabel = "NODE",
-                split = ",",
-                description = "Names of the nodes that shall have a copy. Default: the least loaded ones.")
-        private List<NodeId> nodes = List.of();
-
-        @Option(
-                names = "--replicas",
-                paramLabel = "N",
-                defaultValue = "3",
-                converter = Converters.Count.class,
-                description = "How many nodes have a copy, without --nodes. Default: ${DEFAULT-VALUE} nodes")
-        private int replicas;
+        @Mixin
+        private PlacementOptions placement;
 
         @Mixin
         private EngineOptions engine;
@@ -104,7 +92,7 @@ public final class StandbyCommand extends CommandGroup {
         @Override
         public void run() {
             Consensus consensus = engine.consensus();
-            ShardInfo created = ask(admin -> admin.createStandby(shard(), application, nodes, replicas, consensus));
+            ShardInfo created = ask(admin -> admin.createStandby(shard(), application, placement.nodes(), placement.replicas(), consensus));
             printResult(created, "standby " + shard() + " waits for its primary: attach it there");
         }
     }

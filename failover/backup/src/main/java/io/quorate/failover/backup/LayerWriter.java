@@ -1,11 +1,11 @@
 package io.quorate.failover.backup;
 
+import io.quorate.wal.log.Sha256;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.ship.ShippedState;
 import java.io.IOException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ final class LayerWriter {
     private final ObjectRun.Writer digests;
     private final ObjectRun.Writer outlines;
     private final CRC32C checksum = new CRC32C();
-    private final MessageDigest sha256;
+    private final MessageDigest sha256 = Sha256.newDigest();
     private Optional<StateRow> nextStored;
     private Optional<StateRow> previous = Optional.empty();
     private Optional<ShippedState.Copy> copy = Optional.empty();
@@ -48,11 +48,6 @@ final class LayerWriter {
                 new ObjectRun.Writer(place, path + "/rows", layers.isEmpty() ? FIRST_LAYER_OBJECT_BYTES : OBJECT_BYTES);
         this.digests = new ObjectRun.Writer(place, path + "/digests", OBJECT_BYTES);
         this.outlines = new ObjectRun.Writer(place, path + "/outline", OBJECT_BYTES);
-        try {
-            this.sha256 = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
     }
 
     void add(ShippedState part) throws IOException {

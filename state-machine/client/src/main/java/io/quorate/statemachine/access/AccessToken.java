@@ -1,14 +1,14 @@
 package io.quorate.statemachine.access;
 
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Sha256;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.io.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -90,11 +90,7 @@ public final class AccessToken {
 
     /** Tokens are long and random, so a fast hash without salt is enough. */
     static byte[] hash(String secret) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return Sha256.of(Bytes.utf8(secret));
     }
 
     @Override

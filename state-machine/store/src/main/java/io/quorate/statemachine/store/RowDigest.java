@@ -1,9 +1,9 @@
 package io.quorate.statemachine.store;
 
+import io.quorate.wal.log.Sha256;
 import io.quorate.wal.log.Bytes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
@@ -18,11 +18,7 @@ public final class RowDigest {
 
     /** Begins the digest of no rows. */
     public RowDigest() {
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM has no SHA-256", e);
-        }
+        digest = Sha256.newDigest();
     }
 
     /** Adds the next row. */

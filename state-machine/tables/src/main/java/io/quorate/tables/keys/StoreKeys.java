@@ -1,5 +1,6 @@
 package io.quorate.tables.keys;
 
+import io.quorate.wal.log.Sha256;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
@@ -8,8 +9,6 @@ import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -129,11 +128,7 @@ public final class StoreKeys {
     }
 
     public static Bytes fingerprint(Bytes content) {
-        try {
-            return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(content.toArray()), 0, FINGERPRINT_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM must have SHA-256", e);
-        }
+        return Bytes.wrap(Sha256.of(content), 0, FINGERPRINT_BYTES);
     }
 
     /** Shows strings, numbers and UUIDs as text, and the rare other values as the hexadecimal form of their element. */

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.ship;
 
+import io.quorate.wal.log.Sha256;
 import io.quorate.wal.ship.Compression;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -250,11 +251,7 @@ public final class ShipSeal {
     }
 
     private static String digest(byte[] body) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(body));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JVM has no SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.newDigest().digest(body));
     }
 
     private String sign(String time, String nonce, String hex) {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node.check;
 
+import io.quorate.wal.io.DurableFiles;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.node.watch.OutboxFile;
@@ -26,7 +27,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -167,7 +167,7 @@ public final class Preflight {
 
     /** A node that has been formatted starts on a full disk, so that an operator can remove shards. */
     private void checkSpace(Path directory, long reserveBytes) throws IOException {
-        long free = Files.getFileStore(nearestExisting(directory)).getUsableSpace();
+        long free = Files.getFileStore(DurableFiles.nearestExisting(directory)).getUsableSpace();
         if (free == 0 && Files.notExists(directory.resolve("NODE"))) {
             refuse("dataDirectory", "the disk of " + directory + " is full, so a new node cannot be created there");
         } else if (free < reserveBytes) {
@@ -218,18 +218,12 @@ public final class Preflight {
     public void places(String setting, List<String> places) {
         for (String place : places) {
             if (!place.startsWith("s3://")) {
-                Path existing = nearestExisting(Path.of(place));
+                Path existing = DurableFiles.nearestExisting(Path.of(place));
                 if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
                     warn("nothing can be written to " + place + ", which '" + setting + "' lists, because " + existing
                             + " is not a writable directory");
                 }
             }
         }
-    }
-
-    private static Path nearestExisting(Path path) {
-        return Files.exists(path, LinkOption.NOFOLLOW_LINKS) || path.getParent() == null
-                ? path
-                : nearestExisting(path.getParent());
     }
 }

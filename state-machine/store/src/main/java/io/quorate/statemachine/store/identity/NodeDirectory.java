@@ -168,7 +168,7 @@ public final class NodeDirectory implements AutoCloseable {
         Path directory = path.toAbsolutePath().normalize();
         try {
             checkContent(directory);
-            Path existing = PermissionCheck.nearestExisting(directory);
+            Path existing = DurableFiles.nearestExisting(directory);
             if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
                 throw new IOException(existing + " is not a writable directory");
             }

@@ -4,6 +4,7 @@ import static java.nio.file.AccessMode.EXECUTE;
 import static java.nio.file.AccessMode.READ;
 import static java.nio.file.AccessMode.WRITE;
 
+import io.quorate.wal.io.DurableFiles;
 import io.quorate.statemachine.store.identity.DataDirectoryException.Problem;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -84,19 +85,13 @@ final class PermissionCheck {
         this.rights = rights;
     }
 
-    static Path nearestExisting(Path path) {
-        return Files.exists(path, LinkOption.NOFOLLOW_LINKS) || path.getParent() == null
-                ? path
-                : nearestExisting(path.getParent());
-    }
-
     /**
      * Checks the directory itself or, if it cannot be seen, the nearest one above it. That may be the wrong directory, so the advice is cautious.
      *
      * @throws DataDirectoryException if a permission is missing
      */
     void checkRoot() throws IOException {
-        Path existing = nearestExisting(root);
+        Path existing = DurableFiles.nearestExisting(root);
         if (!Files.isDirectory(existing)) {
             return;
         } else if (existing.equals(root) && !rights.allow(root, READ, WRITE, EXECUTE)) {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.store.replica;
 
+import io.quorate.wal.log.Sha256;
 import io.quorate.statemachine.store.BatchTransaction;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
@@ -7,8 +8,6 @@ import io.quorate.statemachine.store.StateStore;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 
 /**
@@ -140,12 +139,6 @@ final class StoredResults {
     }
 
     private static Bytes digestOf(Bytes result) {
-        try {
-            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-            sha256.update(result.buffer());
-            return Bytes.wrap(sha256.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM has no SHA-256", e);
-        }
+        return Bytes.wrap(Sha256.of(result));
     }
 }
