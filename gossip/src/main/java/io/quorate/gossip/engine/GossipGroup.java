@@ -1,6 +1,5 @@
 package io.quorate.gossip.engine;
 
-import io.quorate.wal.log.Sha256;
 import io.quorate.gossip.conflict.KeyQueries;
 import io.quorate.gossip.storage.ReplicaLog;
 import io.quorate.topology.ShardDescriptor;
@@ -20,6 +19,7 @@ import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.Sha256;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.merge.ConflictPolicy;
 import io.quorate.wal.merge.MergeRead;

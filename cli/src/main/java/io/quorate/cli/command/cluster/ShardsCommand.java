@@ -1,6 +1,5 @@
 package io.quorate.cli.command.cluster;
 
-import io.quorate.cli.command.support.PlacementOptions;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.quorate.cli.command.recovery.ShardsSplitCommand;
 import io.quorate.cli.command.support.CommandGroup;
@@ -8,6 +7,7 @@ import io.quorate.cli.command.support.ConflictOptions;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.OnCluster;
+import io.quorate.cli.command.support.PlacementOptions;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -145,7 +145,8 @@ public final class ShardsCommand extends CommandGroup {
         @Override
         public void run() {
             Consensus consensus = conflicts.apply(engine.consensus());
-            ShardInfo created = ask(admin -> admin.createShard(shard, application, placement.nodes(), placement.replicas(), consensus));
+            ShardInfo created = ask(
+                    admin -> admin.createShard(shard, application, placement.nodes(), placement.replicas(), consensus));
             boolean existed = created.state() == ShardInfo.State.ACTIVE;
             printResult(created, "shard " + shard + (existed ? " exists already, on" + members(created) : " is ready"));
         }

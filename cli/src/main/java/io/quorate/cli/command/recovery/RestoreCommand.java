@@ -1,11 +1,11 @@
 package io.quorate.cli.command.recovery;
 
-import io.quorate.cli.command.support.PlacementOptions;
 import io.quorate.cli.command.raid.OnObjects;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.PlacementOptions;
 import io.quorate.failover.backup.AbandonKind;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -387,7 +387,8 @@ public final class RestoreCommand extends OnObjects implements Callable<Integer>
     }
 
     private Restored restore(ShardRestore restore, ArchiveManifest manifest) {
-        ShardRecord reserved = restore.reserve(shard(), placement.nodes(), placement.replicas(), engine.consensus(), source());
+        ShardRecord reserved =
+                restore.reserve(shard(), placement.nodes(), placement.replicas(), engine.consensus(), source());
         try {
             restore.load(reserved);
         } catch (IOException e) {

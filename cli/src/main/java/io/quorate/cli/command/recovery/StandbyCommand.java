@@ -1,6 +1,5 @@
 package io.quorate.cli.command.recovery;
 
-import io.quorate.cli.command.support.PlacementOptions;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.BatchOptions;
@@ -9,6 +8,7 @@ import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.PlacementOptions;
 import io.quorate.failover.ArbiterAdmin;
 import io.quorate.failover.operations.rejoin.EndingProtection;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
@@ -92,7 +92,8 @@ public final class StandbyCommand extends CommandGroup {
         @Override
         public void run() {
             Consensus consensus = engine.consensus();
-            ShardInfo created = ask(admin -> admin.createStandby(shard(), application, placement.nodes(), placement.replicas(), consensus));
+            ShardInfo created = ask(admin ->
+                    admin.createStandby(shard(), application, placement.nodes(), placement.replicas(), consensus));
             printResult(created, "standby " + shard() + " waits for its primary: attach it there");
         }
     }

@@ -12,6 +12,7 @@ import io.quorate.statemachine.store.identity.DataDirectoryException;
 import io.quorate.tables.calls.CallException;
 import io.quorate.tables.rows.RowsException;
 import io.quorate.tables.wire.RefusalText;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
@@ -19,10 +20,7 @@ import io.quorate.wal.stripe.store.RefusedException;
 import io.quorate.wal.stripe.store.TooFewNodesException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
 import java.nio.file.InvalidPathException;
-import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
@@ -152,18 +150,7 @@ public final class Failures {
 
     /** What is wrong with a file or stream; the JDK's own messages are often no more than a file's name. */
     public static String text(IOException failure) {
-        if (failure instanceof NoSuchFileException) {
-            return failure.getMessage() + ": there is no such file";
-        }
-        if (failure instanceof AccessDeniedException) {
-            return failure.getMessage() + ": permission denied";
-        }
-        if (failure instanceof FileSystemException file && file.getReason() == null) {
-            return failure.getMessage() + ": the file system refused it";
-        }
-        return failure.getMessage() == null
-                ? "reading or writing failed without a reason given"
-                : plain(failure.getMessage());
+        return DiskErrors.describe(failure, Failures::plain);
     }
 
     private static ExitCode code(String error, boolean changed) {

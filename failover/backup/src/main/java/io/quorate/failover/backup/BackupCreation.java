@@ -16,6 +16,7 @@ import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.archive.ArchiveDamagedException;
+import io.quorate.wal.io.DiskErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -75,7 +76,7 @@ final class BackupCreation implements BackupProcedure.Copying {
     }
 
     static String failed(IOException cause) {
-        return "the backup failed: " + BackupException.describe(cause);
+        return "the backup failed: " + DiskErrors.describe(cause);
     }
 
     /** Claims a number. */
@@ -279,7 +280,7 @@ final class BackupCreation implements BackupProcedure.Copying {
         try {
             unused.clear();
         } catch (IOException e) {
-            report.warn("unused objects stay in " + unused + ": " + BackupException.describe(e));
+            report.warn("unused objects stay in " + unused + ": " + DiskErrors.describe(e));
         }
     }
 }

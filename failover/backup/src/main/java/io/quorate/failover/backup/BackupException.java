@@ -1,10 +1,5 @@
 package io.quorate.failover.backup;
 
-import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
-
 /** A backup or its place cannot be used as requested. The message names the cause and the next step. */
 public final class BackupException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -32,19 +27,5 @@ public final class BackupException extends RuntimeException {
 
     public Reason reason() {
         return reason;
-    }
-
-    /** Returns a failure's cause in words, because the JDK's message is often only the name of a file. */
-    static String describe(IOException failure) {
-        if (failure instanceof NoSuchFileException) {
-            return failure.getMessage() + ": there is no such file";
-        }
-        if (failure instanceof AccessDeniedException) {
-            return failure.getMessage() + ": permission denied";
-        }
-        if (failure instanceof FileSystemException file && file.getReason() == null) {
-            return failure.getMessage() + ": the file system refused it";
-        }
-        return failure.getMessage() == null ? "reading or writing failed without a reason given" : failure.getMessage();
     }
 }

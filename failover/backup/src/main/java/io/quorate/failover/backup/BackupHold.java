@@ -3,6 +3,7 @@ package io.quorate.failover.backup;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +63,7 @@ record BackupHold(BackupFolder place, int number, UUID holder) {
                 place.putIfAbsent(
                         new PlaceNote(number, PlaceNote.Kind.HOLD, untilMillis, 0, holder).name(), Bytes.EMPTY);
             } catch (IOException e) {
-                unheld.accept(BackupException.describe(e));
+                unheld.accept(DiskErrors.describe(e));
             }
         }
         if (earlier.stream().anyMatch(note -> note.holdsAt(nowMillis))) {

@@ -4,6 +4,7 @@ import io.quorate.topology.ClusterId;
 import io.quorate.wal.archive.ArchiveDamagedException;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.WriteProbe;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -215,7 +216,7 @@ final class BackupPlace {
         try {
             root.delete(Purpose.OPERATION.prefix + id);
         } catch (IOException e) {
-            report.warn("an unused marker stays in " + root + ": " + BackupException.describe(e));
+            report.warn("an unused marker stays in " + root + ": " + DiskErrors.describe(e));
         }
     }
 
@@ -361,7 +362,7 @@ final class BackupPlace {
             endClaim(number);
             return true;
         } catch (IOException e) {
-            report.warn("unused objects stay in " + folder(number) + ": " + BackupException.describe(e));
+            report.warn("unused objects stay in " + folder(number) + ": " + DiskErrors.describe(e));
             return false;
         }
     }

@@ -29,6 +29,7 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.ship.LogLife;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -339,14 +340,14 @@ final class BackupRestore {
     }
 
     static String unfinished(IOException cause) {
-        return BackupException.describe(cause)
+        return DiskErrors.describe(cause)
                 + "; the restore is unfinished, so repeat this command; if newer backups exist by then, name this one with --number";
     }
 
     /** Returns the failure for a backup that cannot be used. */
     static BackupException refusal(IOException cause) {
         return new BackupException(
-                BackupException.Reason.REFUSED, BackupException.describe(cause) + "; nothing was changed", cause);
+                BackupException.Reason.REFUSED, DiskErrors.describe(cause) + "; nothing was changed", cause);
     }
 
     private void checkNode(NodeRecord node) {

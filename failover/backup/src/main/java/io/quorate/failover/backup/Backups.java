@@ -8,6 +8,7 @@ import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -85,7 +86,7 @@ public final class Backups {
         try {
             return place(report()).inspect(System.currentTimeMillis());
         } catch (IOException e) {
-            throw new BackupException(Reason.FAILED, BackupException.describe(e), e);
+            throw new BackupException(Reason.FAILED, DiskErrors.describe(e), e);
         }
     }
 
@@ -100,7 +101,7 @@ public final class Backups {
             StoredBackup backup = BackupCheck.run(place(report), number, report, System::currentTimeMillis);
             return report.result(backup, backup.manifest().shards());
         } catch (IOException e) {
-            throw new BackupException(Reason.FAILED, BackupException.describe(e), e);
+            throw new BackupException(Reason.FAILED, DiskErrors.describe(e), e);
         }
     }
 
@@ -114,7 +115,7 @@ public final class Backups {
         try {
             BackupDeletion.run(place(report), numbers, force, report, System.currentTimeMillis());
         } catch (IOException e) {
-            throw new BackupException(Reason.FAILED, BackupException.describe(e), e);
+            throw new BackupException(Reason.FAILED, DiskErrors.describe(e), e);
         }
     }
 

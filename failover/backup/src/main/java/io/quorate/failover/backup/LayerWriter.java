@@ -1,8 +1,8 @@
 package io.quorate.failover.backup;
 
-import io.quorate.wal.log.Sha256;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Sha256;
 import io.quorate.wal.ship.ShippedState;
 import java.io.IOException;
 import java.security.MessageDigest;

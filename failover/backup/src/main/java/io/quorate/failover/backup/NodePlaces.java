@@ -9,6 +9,7 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.archive.AllowedPlaces;
 import io.quorate.wal.archive.ArchiveStore;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.util.HashMap;
@@ -32,7 +33,7 @@ final class NodePlaces {
         try {
             open(marker.place(), new BackupReport(BackupListener.NONE)).mark(Purpose.SCHEDULE, marker.id(), cluster);
         } catch (IOException e) {
-            throw refusal(marker, BackupException.describe(e));
+            throw refusal(marker, DiskErrors.describe(e));
         } catch (IllegalArgumentException | BackupException e) {
             throw refusal(marker, e.getMessage());
         }
@@ -50,7 +51,7 @@ final class NodePlaces {
             }
             return place;
         } catch (IOException e) {
-            throw refusal(marker, BackupException.describe(e));
+            throw refusal(marker, DiskErrors.describe(e));
         } catch (IllegalArgumentException e) {
             throw refusal(marker, e.getMessage());
         }
@@ -69,7 +70,7 @@ final class NodePlaces {
         } catch (IOException e) {
             throw new AdminException(
                     BackupSteps.isInterrupt(e) ? AdminError.INTERRUPTED : AdminError.REFUSED,
-                    cannot + BackupException.describe(e),
+                    cannot + DiskErrors.describe(e),
                     e);
         } catch (IllegalArgumentException e) {
             throw new AdminException(AdminError.REFUSED, cannot + e.getMessage(), e);

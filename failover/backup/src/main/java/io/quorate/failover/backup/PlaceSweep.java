@@ -1,6 +1,7 @@
 package io.quorate.failover.backup;
 
 import io.quorate.failover.backup.PlaceSurvey.State;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -106,7 +107,7 @@ final class PlaceSweep {
 
     /** Returns why objects stay that should have gone. */
     Optional<String> failure() {
-        return failures.stream().findFirst().map(BackupException::describe);
+        return failures.stream().findFirst().map(DiskErrors::describe);
     }
 
     /** Returns the backups whose objects a later sweep must delete. */

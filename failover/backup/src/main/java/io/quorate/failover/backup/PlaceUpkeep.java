@@ -5,6 +5,7 @@ import io.quorate.failover.backup.ScheduleLedger.PlaceReport;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.io.DiskErrors;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ final class PlaceUpkeep {
             isBehind = readBack.advance(survey, cluster.id(), readBytes, readingMillis(schedule), cluster.nowMillis());
         } catch (IOException e) {
             // A full place may take no note, and needs its expiry all the more.
-            unread = Optional.of("its backups cannot be read back: " + BackupException.describe(e));
+            unread = Optional.of("its backups cannot be read back: " + DiskErrors.describe(e));
         }
 
         own = survey.scheduledBy(cluster.id());

@@ -26,6 +26,7 @@ import io.quorate.topology.Consensus;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.LogLife;
 import io.quorate.wal.stripe.StripeForm;
@@ -260,7 +261,7 @@ final class RestoredShard {
                 }
                 // A member that has restarted has lost what it was sent. One that is down fails the next attempt's
                 // first call.
-                report.progress(BackupException.describe(e) + "; trying again");
+                report.progress(DiskErrors.describe(e) + "; trying again");
                 restoreOf(place).load(record);
             }
         }

@@ -3,6 +3,7 @@ package io.quorate.failover.backup;
 import io.quorate.failover.backup.BackupManifest.SavedFile;
 import io.quorate.wal.archive.ArchiveDamagedException;
 import io.quorate.wal.archive.ArchiveStore;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,7 +48,7 @@ final class SavedFileInput extends InputStream {
                 current = fetch().buffer();
             } catch (IOException e) {
                 throw new IOException(
-                        "striped file " + file.name() + " in " + file.path() + ": " + BackupException.describe(e), e);
+                        "striped file " + file.name() + " in " + file.path() + ": " + DiskErrors.describe(e), e);
             }
         }
         return current.hasRemaining();

@@ -14,6 +14,7 @@ import io.quorate.topology.Generation;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -81,7 +82,7 @@ final class ScheduleCopies {
             DurableFiles.writeAtomically(file, StandardCharsets.UTF_8.encode(json));
             return offered;
         } catch (IOException e) {
-            throw new AdminException(AdminError.FAILED, "cannot write " + file + ": " + BackupException.describe(e), e);
+            throw new AdminException(AdminError.FAILED, "cannot write " + file + ": " + DiskErrors.describe(e), e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.failover.backup;
 
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.util.List;
@@ -97,7 +98,7 @@ final class ScheduleWorker {
 
     private static String describe(Exception failure) {
         return StoredSchedule.brief(
-                failure instanceof IOException e ? BackupException.describe(e) : String.valueOf(failure.getMessage()));
+                failure instanceof IOException e ? DiskErrors.describe(e) : String.valueOf(failure.getMessage()));
     }
 
     /** Only backups that are there and good count. If the latest is not, the next one is made soon. */

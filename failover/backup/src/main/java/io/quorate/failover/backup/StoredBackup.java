@@ -8,6 +8,7 @@ import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchivePiece;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.ship.ShippedState;
 import java.io.IOException;
 import java.io.InputStream;
@@ -132,7 +133,7 @@ final class StoredBackup {
             try {
                 verify(shard, report.bytes("checked"));
             } catch (IOException e) {
-                problems.add("shard " + shard.name() + ": " + BackupException.describe(e));
+                problems.add("shard " + shard.name() + ": " + DiskErrors.describe(e));
                 isDamaged |= DamagedBackupException.isProvedBy(e);
             }
         }

@@ -1,5 +1,6 @@
 package io.quorate.failover.backup;
 
+import io.quorate.wal.io.DiskErrors;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 
@@ -14,7 +15,7 @@ final class UnusableManifestException extends IOException {
                 folder + " cannot be used: "
                         + (cause instanceof NoSuchFileException
                                 ? "it is incomplete, because its manifest is missing"
-                                : BackupException.describe(cause)),
+                                : DiskErrors.describe(cause)),
                 cause);
         this.number = number;
     }

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.access;
 
-import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.Sha256;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.io.TextInput;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.store;
 
-import io.quorate.wal.log.Sha256;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HexFormat;

@@ -1,6 +1,5 @@
 package io.quorate.tables.keys;
 
-import io.quorate.wal.log.Sha256;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
@@ -9,6 +8,7 @@ import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Sha256;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.node.check;
 
-import io.quorate.wal.io.DurableFiles;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.node.watch.OutboxFile;
@@ -21,6 +20,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.net.InetAddress;

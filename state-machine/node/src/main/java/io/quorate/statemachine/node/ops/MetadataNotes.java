@@ -11,21 +11,16 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.log.Lsn;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
 /** Records under one prefix of the metadata, which its leader shows in its status. Thread-safe; calls block. */
 final class MetadataNotes<T extends Record> {
-    private record Cached<T>(UUID group, Lsn lsn, List<T> notes) {}
-
     private final LocalNode node;
     private final String prefix;
     private final Class<T> type;
-
-    /** The notes as of one LSN, because the status is asked for much more often than the metadata changes. */
-    private volatile Cached<T> cached = new Cached<>(new UUID(0, 0), Lsn.ZERO, List.of());
+    private final MetadataReading<T> shown = new MetadataReading<>(this::list);
 
     MetadataNotes(LocalNode node, String prefix, Class<T> type) {
         this.node = node;
@@ -33,7 +28,7 @@ final class MetadataNotes<T extends Record> {
         this.type = type;
     }
 
-    private static Optional<ManagedShard> ledBy(LocalNode node) {
+    static Optional<ManagedShard> ledBy(LocalNode node) {
         return node.host().flatMap(host -> host.find(MetadataShard.ID)).filter(shard -> shard.status()
                 .leads());
     }
@@ -69,7 +64,11 @@ final class MetadataNotes<T extends Record> {
 
     /** Reads all notes linearizably. */
     List<T> current() {
-        return metadata().list(prefix).values().stream().map(this::decode).toList();
+        return list(metadata());
+    }
+
+    private List<T> list(MetadataShard metadata) {
+        return metadata.list(prefix).values().stream().map(this::decode).toList();
     }
 
     /** Writes or deletes a note, and returns whether that changed anything. */
@@ -99,24 +98,6 @@ final class MetadataNotes<T extends Record> {
 
     /** Returns all notes on the metadata's leader, and none on other nodes. */
     List<T> all() {
-        return ledBy(node).map(this::allIn).orElse(List.of());
-    }
-
-    private List<T> allIn(ManagedShard metadata) {
-        Cached<T> last = cached;
-        UUID group = metadata.descriptor().groupId();
-        Lsn lsn = metadata.status().applied();
-        if (last.group().equals(group) && last.lsn().equals(lsn)) {
-            return last.notes();
-        }
-        try {
-            List<T> now = MetadataShard.local(metadata).list(prefix).values().stream()
-                    .map(this::decode)
-                    .toList();
-            cached = new Cached<>(group, lsn, now);
-            return now;
-        } catch (AdminException unreadable) {
-            return last.notes(); // The status must answer, and it shows by itself that the metadata cannot be read.
-        }
+        return shown.on(node);
     }
 }

@@ -14,25 +14,20 @@ import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.log.Lsn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** Keeps the progress of restores in the metadata, on its leader, and reports those that are unfinished. Thread-safe and blocking. */
 final class RestoreMarks {
     static final String PREFIX = "restore/";
 
-    private record Cached(UUID group, Lsn lsn, List<ClusterFinding> findings) {}
-
     private final LocalNode node;
-
-    /** The findings as of one LSN, because the status is asked for much more often than the metadata changes. */
-    private volatile Cached cached = new Cached(new UUID(0, 0), Lsn.ZERO, List.of());
+    private final MetadataReading<ClusterFinding> findings = new MetadataReading<>(metadata ->
+            unfinished(metadata).stream().map(UnfinishedRestore::finding).toList());
 
     RestoreMarks(LocalNode node) {
         this.node = node;
@@ -40,29 +35,7 @@ final class RestoreMarks {
 
     /** Returns none unless this node leads the metadata. */
     List<ClusterFinding> findings() {
-        return node.host()
-                .flatMap(host -> host.find(MetadataShard.ID))
-                .filter(replica -> replica.status().leads())
-                .map(this::findingsIn)
-                .orElse(List.of());
-    }
-
-    private List<ClusterFinding> findingsIn(ManagedShard replica) {
-        Cached last = cached;
-        UUID group = replica.descriptor().groupId();
-        Lsn lsn = replica.status().applied();
-        if (last.group().equals(group) && last.lsn().equals(lsn)) {
-            return last.findings();
-        }
-        try {
-            List<ClusterFinding> now = unfinished(MetadataShard.local(replica)).stream()
-                    .map(UnfinishedRestore::finding)
-                    .toList();
-            cached = new Cached(group, lsn, now);
-            return now;
-        } catch (AdminException unreadable) {
-            return last.findings(); // The status must answer, and it shows by itself that the metadata cannot be read.
-        }
+        return findings.on(node);
     }
 
     private static List<UnfinishedRestore> unfinished(MetadataShard metadata) {

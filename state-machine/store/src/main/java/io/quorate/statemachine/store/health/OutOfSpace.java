@@ -1,6 +1,6 @@
 package io.quorate.statemachine.store.health;
 
-import java.util.Locale;
+import io.quorate.wal.io.DiskErrors;
 import java.util.stream.Stream;
 
 /**
@@ -13,15 +13,7 @@ public final class OutOfSpace {
 
     /** True if a write failed for lack of room or quota, and no fsync did. */
     public static boolean isCauseOf(Throwable failure) {
-        boolean full = false;
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (isSync(cause)) {
-                return false;
-            }
-            String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
-            full |= message.contains("no space left on device") || message.contains("disk quota exceeded");
-        }
-        return full;
+        return DiskErrors.isDiskFull(failure, OutOfSpace::isSync);
     }
 
     private static boolean isSync(Throwable cause) {

@@ -4,8 +4,8 @@ import static java.nio.file.AccessMode.EXECUTE;
 import static java.nio.file.AccessMode.READ;
 import static java.nio.file.AccessMode.WRITE;
 
-import io.quorate.wal.io.DurableFiles;
 import io.quorate.statemachine.store.identity.DataDirectoryException.Problem;
+import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;

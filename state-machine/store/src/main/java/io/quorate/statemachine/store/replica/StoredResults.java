@@ -1,6 +1,5 @@
 package io.quorate.statemachine.store.replica;
 
-import io.quorate.wal.log.Sha256;
 import io.quorate.statemachine.store.BatchTransaction;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
@@ -8,6 +7,7 @@ import io.quorate.statemachine.store.StateStore;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Sha256;
 import java.util.Optional;
 
 /**
