@@ -132,6 +132,15 @@ class ApiMarksTest {
                 .containsOnly("Inspectable", "MessageSender");
     }
 
+    /** In a subclass, an inherited member type hides the user's own type of that name, and any imported one. */
+    @ArchTest
+    static void anApplicationOfTablesInheritsNoFurtherTypeNames(JavaClasses classes) {
+        assertThat(classes.get("io.quorate.tables.TableApplication").getAllRawInterfaces().stream()
+                        .flatMap(type -> Stream.of(type.reflect().getClasses()))
+                        .map(Class::getSimpleName))
+                .containsOnly("Backlog", "Courier", "MessageCounts", "Network", "Report", "UndeliveredQueue");
+    }
+
     private static List<JavaClass> marked(JavaClasses classes) {
         return classes.stream()
                 .filter(type -> type.isAnnotatedWith(Stable.class))

@@ -244,7 +244,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
     /** Lets a node read the pending messages. */
     @Internal
     @Override
-    public final Queue queue(UnaryOperator<Bytes> query) {
+    public final UndeliveredQueue queue(UnaryOperator<Bytes> query) {
         return new PendingMessages(query);
     }
 

@@ -93,7 +93,7 @@ public interface MessageSender {
     }
 
     /** One shard's undelivered messages, as its host reads them for an operator. Each method blocks. */
-    interface Queue {
+    interface UndeliveredQueue {
         /** Returns true if the shard declares messages, or has ever sent or received one. */
         boolean isInUse();
 
@@ -102,13 +102,13 @@ public interface MessageSender {
 
         /** Returns the messages in the order of their positions, and reads them page by page. */
         Iterator<Pending> pending();
+
+        /** A message in its sender's queue. */
+        record Pending(Bytes position, Bytes routingKey, Supplier<String> json) {}
     }
 
-    /** A message in its sender's queue. */
-    record Pending(Bytes position, Bytes routingKey, Supplier<String> json) {}
-
     /** @param query asks the shard's state */
-    Queue queue(UnaryOperator<Bytes> query);
+    UndeliveredQueue queue(UnaryOperator<Bytes> query);
 
     /**
      * Returns the test for the keys of a receiver. Their encoding may be logged and stored.

@@ -1,7 +1,7 @@
 package io.quorate.tables.calls;
 
 import io.quorate.statemachine.route.MessageSender;
-import io.quorate.statemachine.route.MessageSender.Pending;
+import io.quorate.statemachine.route.MessageSender.UndeliveredQueue.Pending;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Reads one shard's queue of messages through its queries. */
-public record PendingMessages(UnaryOperator<Bytes> query) implements MessageSender.Queue {
+public record PendingMessages(UnaryOperator<Bytes> query) implements MessageSender.UndeliveredQueue {
     @Override
     public boolean isInUse() {
         return Messages.Count.ANSWER

@@ -30,7 +30,7 @@ final class PendingOperations {
 
     static Sender count(ManagedShard replica, PendingOps.Count request, Duration timeout) {
         boolean standby = replica.shipping().standing().standby();
-        Optional<MessageSender.Queue> queue = queueOf(replica, timeout).filter(MessageSender.Queue::isInUse);
+        Optional<MessageSender.UndeliveredQueue> queue = queueOf(replica, timeout).filter(MessageSender.UndeliveredQueue::isInUse);
         if (queue.isEmpty()) {
             return new Sender(false, false, standby, List.of());
         }
@@ -50,7 +50,7 @@ final class PendingOperations {
 
     static PendingOps.Saved save(
             ManagedShard replica, PendingOps.Save request, Duration timeout, NodeId node, Path directory) {
-        Iterator<MessageSender.Pending> pending = queueOf(replica, timeout)
+        Iterator<MessageSender.UndeliveredQueue.Pending> pending = queueOf(replica, timeout)
                 .orElseThrow(
                         () -> new AdminException(AdminError.REFUSED, "shard " + request.shard() + " sends no messages"))
                 .pending();
@@ -60,7 +60,7 @@ final class PendingOperations {
             DurableFiles.createDirectories(file.getParent());
             try (Writer out = Files.newBufferedWriter(file)) {
                 while (pending.hasNext()) {
-                    MessageSender.Pending message = pending.next();
+                    MessageSender.UndeliveredQueue.Pending message = pending.next();
                     if (request.route().shardOf(message.routingKey().toArray()).equals(request.receiver())) {
                         out.write(message.json().get() + "\n");
                         count++;
@@ -74,7 +74,7 @@ final class PendingOperations {
         return new PendingOps.Saved(node.value(), file.toString(), count);
     }
 
-    private static Optional<MessageSender.Queue> queueOf(ManagedShard replica, Duration timeout) {
+    private static Optional<MessageSender.UndeliveredQueue> queueOf(ManagedShard replica, Duration timeout) {
         return Optional.of(replica.hostedApplication().instance())
                 .filter(MessageSender.class::isInstance)
                 .map(MessageSender.class::cast)
