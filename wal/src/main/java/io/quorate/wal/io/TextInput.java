@@ -1,6 +1,8 @@
 package io.quorate.wal.io;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -11,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.IOUtils;
-import org.apache.commons.io.input.BOMInputStream;
 
 /** Reads the text that users write, whole or by lines: UTF-8, or UTF-16 with a byte order mark. Not thread-safe. */
 public final class TextInput {
@@ -45,10 +46,19 @@ public final class TextInput {
         this.splitsAtCarriageReturn = splitsAtCarriageReturn;
     }
 
-    @SuppressWarnings("deprecation") // An application may impose a Commons IO before 2.12, which has no builder.
+    /** Waits for no byte beyond a possible mark. BOMInputStream does, and would hold back a short first line of an open pipe. */
     private static Reader reader(InputStream bytes) throws IOException {
-        BOMInputStream in = new BOMInputStream(bytes, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE);
-        Charset charset = in.hasBOM() ? Charset.forName(in.getBOMCharsetName()) : StandardCharsets.UTF_8;
+        InputStream in = new BufferedInputStream(new FilterInputStream(bytes) {
+            @Override
+            public int available() {
+                return 0; // The stream of a named pipe throws here.
+            }
+        });
+        in.mark(2);
+        int first = in.read();
+        boolean utf16 = first == 0xff && in.read() == 0xfe || first == 0xfe && in.read() == 0xff;
+        in.reset();
+        Charset charset = utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
         return new InputStreamReader(
                 in,
                 charset.newDecoder()

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,20 @@ class TextInputTest {
                     .containsExactly("1 é", "2 ", "3  \t", "4 b", "5 c");
         }
         assertThat(lines(new byte[0])).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "1", "12"})
+    void aShortFirstLineIsReturnedWhileItsPipeStaysOpen(String line) throws IOException {
+        InputStream silent = new InputStream() {
+            @Override
+            public int read() {
+                throw new AssertionError("the reader waits for more than the line");
+            }
+        };
+        InputStream written = new ByteArrayInputStream((line + "\n").getBytes(StandardCharsets.UTF_8));
+        assertThat(new TextInput(new SequenceInputStream(written, silent), false).next())
+                .contains(line);
     }
 
     @Test

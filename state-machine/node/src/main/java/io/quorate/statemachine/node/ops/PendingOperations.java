@@ -30,7 +30,8 @@ final class PendingOperations {
 
     static Sender count(ManagedShard replica, PendingOps.Count request, Duration timeout) {
         boolean standby = replica.shipping().standing().standby();
-        Optional<MessageSender.UndeliveredQueue> queue = queueOf(replica, timeout).filter(MessageSender.UndeliveredQueue::isInUse);
+        Optional<MessageSender.UndeliveredQueue> queue =
+                queueOf(replica, timeout).filter(MessageSender.UndeliveredQueue::isInUse);
         if (queue.isEmpty()) {
             return new Sender(false, false, standby, List.of());
         }
