@@ -106,7 +106,6 @@ class OwnershipRulesTest {
                         "UdpMembership",
                         // These keep a released signature, which no node uses.
                         "AddressExchange",
-                        "ReplicaComparisons",
                         "EngineContext");
     }
 

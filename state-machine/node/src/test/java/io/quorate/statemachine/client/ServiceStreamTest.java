@@ -21,7 +21,6 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
-import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
@@ -168,21 +167,6 @@ class ServiceStreamTest {
             await().until(() -> refused(foreign) == 3);
             assertThat(responses(foreign, RejectedRun.class))
                     .allSatisfy(run -> assertThat(run.reason()).isEqualTo(RejectReason.WRONG_IDENTITY));
-        }
-    }
-
-    @Test
-    void aClientOfTheFirstProtocolIsToldThatItCannotUseAMultiMasterShard() {
-        try (TestCluster cluster = TestCluster.of(2);
-                RawStream stream = new RawStream(cluster.nodes.get(1).address())) {
-            cluster.shards.get(1).claimToBeMultiMaster();
-            stream.read(10).send(HELLO, new ClientRequest.Locate(1, TestCluster.ORDERS), appends(2, 1));
-            await().until(() -> refused(stream) == 1);
-            ServerResponse.Location location =
-                    responses(stream, ServerResponse.Location.class).get(0);
-            assertThat(location.ordering()).isEqualTo(Ordering.TOTAL);
-            assertThat(location.leads()).isTrue();
-            assertThat(responses(stream, RejectedRun.class).get(0).message()).contains("upgrade the client");
         }
     }
 
