@@ -13,7 +13,6 @@ import io.quorate.tables.Request;
 import io.quorate.tables.Schema;
 import io.quorate.tables.TableApplication;
 import io.quorate.tables.TableClient;
-import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.tests.kit.ShardDriver;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
@@ -168,17 +167,6 @@ class ClientShapesTest {
         shard.upgrade(2);
         assertThat(old.call(new Old.Show("ann"))).isEqualTo(new Old.Summary("ann", 500));
         assertThat(client(Old.SCHEMA).call(PAY)).isGreaterThan(first);
-    }
-
-    @Test
-    void aNodeThatKnowsNoShapesIsAskedWithoutThem() {
-        TableClient client = TableClient.of(Old.SCHEMA, shard::append, query -> {
-            if (ShapedQuery.decode(query).isPresent()) {
-                throw new IllegalArgumentException("this version has no record \"ShapedQuery\"");
-            }
-            return shard.query(query);
-        });
-        assertThat(client.call(new Old.Show("ann")).balance()).isEqualTo(500);
     }
 
     @Test

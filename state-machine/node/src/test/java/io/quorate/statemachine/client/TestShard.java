@@ -70,8 +70,6 @@ final class TestShard implements ManagedShard, AutoCloseable {
     private int groups;
     private int queries;
 
-    private volatile Ordering ordering = Ordering.TOTAL;
-
     TestShard(SharedLog log, PeerId self, List<Peer> peers) {
         this.log = log;
         this.self = self;
@@ -203,11 +201,7 @@ final class TestShard implements ManagedShard, AutoCloseable {
 
     @Override
     public Ordering ordering() {
-        return ordering;
-    }
-
-    void claimToBeMultiMaster() {
-        ordering = Ordering.PER_ORIGIN;
+        return Ordering.TOTAL;
     }
 
     @Override
