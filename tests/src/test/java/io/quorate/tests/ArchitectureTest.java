@@ -282,9 +282,7 @@ class ArchitectureTest {
     static final ArchRule theUsersSideShowsNothingOfRatisRocksDbOrGrpc = noClasses()
             .that()
             .resideInAnyPackage(
-                    "io.quorate.statemachine.app..",
-                    "io.quorate.statemachine.kv..",
-                    "io.quorate.statemachine.client.logapp..")
+                    "io.quorate.statemachine.app..", "io.quorate.statemachine.kv..", "io.quorate.statemachine.logapp..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.apache.ratis..", "org.rocksdb..", "io.grpc..");

@@ -2,8 +2,8 @@ package io.quorate.bench.load;
 
 import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.client.logapp.LogCommand;
 import io.quorate.statemachine.kv.KvCommand;
+import io.quorate.statemachine.logapp.LogCommand;
 import io.quorate.wal.log.Bytes;
 import java.util.SplittableRandom;
 import java.util.function.LongPredicate;

@@ -8,7 +8,7 @@ import io.quorate.bench.measure.PlainFile;
 import io.quorate.bench.system.LaunchSettings;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.client.logapp.LogApplication;
+import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.topology.NodeId;

@@ -1,7 +1,7 @@
 package io.quorate.cli.local;
 
-import io.quorate.statemachine.client.logapp.LogPage;
-import io.quorate.statemachine.client.logapp.LogQuery;
+import io.quorate.statemachine.logapp.LogPage;
+import io.quorate.statemachine.logapp.LogQuery;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;

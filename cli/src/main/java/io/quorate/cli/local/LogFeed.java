@@ -1,7 +1,7 @@
 package io.quorate.cli.local;
 
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.client.logapp.LogCommand;
+import io.quorate.statemachine.logapp.LogCommand;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;

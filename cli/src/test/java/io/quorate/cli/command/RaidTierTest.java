@@ -10,7 +10,7 @@ import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.client.logapp.LogCommand;
+import io.quorate.statemachine.logapp.LogCommand;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.topology.ShardId;

@@ -2,8 +2,8 @@ package io.quorate.tests.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.client.logapp.LogPage;
-import io.quorate.statemachine.client.logapp.LogQuery;
+import io.quorate.statemachine.logapp.LogPage;
+import io.quorate.statemachine.logapp.LogQuery;
 import io.quorate.wal.log.Lsn;
 import java.util.ArrayList;
 import java.util.HashMap;

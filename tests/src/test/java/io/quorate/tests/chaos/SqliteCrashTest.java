@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.client.logapp.LogCommand;
+import io.quorate.statemachine.logapp.LogCommand;
 import io.quorate.tests.cluster.SqliteRows;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Role;

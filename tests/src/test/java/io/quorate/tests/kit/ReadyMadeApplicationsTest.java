@@ -1,11 +1,11 @@
 package io.quorate.tests.kit;
 
-import io.quorate.statemachine.client.logapp.LogApplication;
-import io.quorate.statemachine.client.logapp.LogCommand;
-import io.quorate.statemachine.client.logapp.LogQuery;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
+import io.quorate.statemachine.logapp.LogApplication;
+import io.quorate.statemachine.logapp.LogCommand;
+import io.quorate.statemachine.logapp.LogQuery;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.wal.log.Bytes;

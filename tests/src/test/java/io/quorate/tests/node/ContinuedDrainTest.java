@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.client.logapp.LogApplication;
+import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.EvacuationState;
 import io.quorate.statemachine.node.EvacuationSteps;

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.client.logapp.LogApplication;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.AdminPause;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;

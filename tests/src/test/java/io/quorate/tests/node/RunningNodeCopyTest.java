@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.client.logapp.LogApplication;
+import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.store.identity.NodeDirectory;
 import io.quorate.topology.NodeId;
 import java.io.IOException;

@@ -15,7 +15,7 @@ import io.quorate.cli.command.support.ShardKinds;
 import io.quorate.cli.text.CountedStreams;
 import io.quorate.statemachine.client.OrderedWriter;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.client.logapp.LogApplication;
+import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -135,7 +135,7 @@ final class LogAppendCommand extends OnOneShard implements Callable<Integer> {
         try {
             Optional<Bytes> entry;
             while (!tally.failed() && (entry = entries.next()).isPresent()) {
-                Bytes command = io.quorate.statemachine.client.logapp.LogCommand.append(entry.get())
+                Bytes command = io.quorate.statemachine.logapp.LogCommand.append(entry.get())
                         .encode();
                 while (outstanding.isOldestDone() || !outstanding.hasRoomFor(command.length())) {
                     tally.settle(outstanding.settleOldest());

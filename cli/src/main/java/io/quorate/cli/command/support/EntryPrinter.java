@@ -2,7 +2,7 @@ package io.quorate.cli.command.support;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
-import io.quorate.statemachine.client.logapp.LogPage;
+import io.quorate.statemachine.logapp.LogPage;
 import io.quorate.tables.calls.LoggedCommands;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;

@@ -1,10 +1,10 @@
 package io.quorate.cli.command.support;
 
 import io.quorate.cli.text.TerminalText;
-import io.quorate.statemachine.client.logapp.LogApplication;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvCondition;
+import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.util.stream.Collectors;

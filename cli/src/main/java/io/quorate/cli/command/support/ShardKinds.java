@@ -1,7 +1,7 @@
 package io.quorate.cli.command.support;
 
-import io.quorate.statemachine.client.logapp.LogApplication;
 import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.app.Application;
-import io.quorate.statemachine.client.logapp.LogApplication;
 import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.api.Stable;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.quorate.statemachine.client.logapp;
+package io.quorate.statemachine.logapp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;

@@ -1,4 +1,4 @@
-package io.quorate.statemachine.client.logapp;
+package io.quorate.statemachine.logapp;
 
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;

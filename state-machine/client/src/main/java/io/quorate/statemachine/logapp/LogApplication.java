@@ -1,12 +1,12 @@
-package io.quorate.statemachine.client.logapp;
+package io.quorate.statemachine.logapp;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.client.logapp.LogCommand.Append;
-import io.quorate.statemachine.client.logapp.LogCommand.TruncateBelow;
-import io.quorate.statemachine.client.logapp.LogQuery.Bounds;
-import io.quorate.statemachine.client.logapp.LogQuery.Read;
+import io.quorate.statemachine.logapp.LogCommand.Append;
+import io.quorate.statemachine.logapp.LogCommand.TruncateBelow;
+import io.quorate.statemachine.logapp.LogQuery.Bounds;
+import io.quorate.statemachine.logapp.LogQuery.Read;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
