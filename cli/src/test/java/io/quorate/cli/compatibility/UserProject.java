@@ -31,9 +31,9 @@ final class UserProject {
             "state-machine/cluster",
             "state-machine/node",
             "state-machine/tables",
-            "procedure",
-            "backup",
-            "operations",
+            "failover/procedure",
+            "failover/backup",
+            "failover/operations",
             "failover",
             "server");
 

@@ -30,8 +30,8 @@ public interface OwnState {
      * Answers a query without changing the state.
      *
      * @throws IllegalArgumentException if the query is malformed; its message goes to the client
-     * @throws io.quorate.statemachine.store.StateStoreException makes the client ask another replica
-     * @throws Exception fails only this query; the client gets its class and message
+     * @throws Exception fails only this query, and the client gets its class and message. A {@code StateStoreException} makes the client
+     *     ask another replica instead
      */
     Bytes query(Bytes query) throws Exception;
 
