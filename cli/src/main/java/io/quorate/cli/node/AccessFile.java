@@ -8,6 +8,7 @@ import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.access.RoutePermissions;
 import io.quorate.statemachine.access.ShardRoles;
 import io.quorate.statemachine.client.concurrent.DaemonThreads;
 import io.quorate.statemachine.client.concurrent.PeriodicWork;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -104,7 +106,36 @@ final class AccessFile {
                 holders.checked(name, holders.lineOf(name), () -> builder.certificateOnShards(name, roles));
             }
         });
+        section.section("routes").ifPresent(holders -> {
+            for (String name : holders.names()) {
+                routes(holders, name)
+                        .ifPresent(routes -> holders.checked(
+                                name, holders.lineOf(name), () -> builder.certificateOnRoutes(name, routes)));
+            }
+        });
         section.refuseTheRest();
+    }
+
+    /** Reads a section such as <code>{market: {commands: [Checkout]}}</code>. It is empty if that is absent or has a problem. */
+    private static Optional<Map<String, RoutePermissions>> routes(ConfigSection parent, String key) {
+        return parent.section(key).flatMap(section -> {
+            Map<String, RoutePermissions> routes = new HashMap<>();
+            for (String route : section.names()) {
+                section.section(route)
+                        .flatMap(lists -> section.checked(route, section.lineOf(route), () -> permissions(lists)))
+                        .ifPresent(permissions -> routes.put(route, permissions));
+            }
+            return Optional.of(routes)
+                    .filter(all -> all.size() == section.names().size());
+        });
+    }
+
+    private static RoutePermissions permissions(ConfigSection section) {
+        Set<String> commands = Set.copyOf(section.list("commands", name -> name));
+        Set<String> queries = Set.copyOf(section.list("queries", name -> name));
+        Set<String> outboxes = Set.copyOf(section.list("outboxes", name -> name));
+        section.refuseTheRest();
+        return new RoutePermissions(commands, queries, outboxes);
     }
 
     /** Reads a section such as <code>{orders: writer, 'shop-*': reader}</code>. */
@@ -126,14 +157,21 @@ final class AccessFile {
     private static void addToken(ConfigSection section, AccessPolicy.Builder builder) {
         Optional<String> name = section.required("name", "what the audit log calls the token's holder", text -> text);
         ShardRoles shards = shardRoles(section, "shards");
-        Optional<AccessRole> role = section.names().contains("shards")
-                ? section.optional("role", AccessRole::parse)
-                : section.required("role", "reader, writer or operator", AccessRole::parse);
+        Optional<Map<String, RoutePermissions>> routes = routes(section, "routes");
+        Optional<AccessRole> role =
+                section.names().contains("shards") || section.names().contains("routes")
+                        ? section.optional("role", AccessRole::parse)
+                        : section.required("role", "reader, writer or operator", AccessRole::parse);
         Optional<String> hash = section.required("sha256", "the hash that 'quorate certs token' prints", text -> text);
         section.refuseTheRest();
-        if (name.isPresent() && hash.isPresent()) {
+        if (routes.isPresent() && (role.isPresent() || section.names().contains("shards"))) {
+            section.problem(
+                    section.lineOf("routes"), "'routes' cannot restrict 'role' or 'shards'; remove one of them");
+        } else if (name.isPresent() && hash.isPresent()) {
             try {
-                builder.token(name.get(), role, shards, hash.get());
+                routes.ifPresentOrElse(
+                        listed -> builder.tokenOnRoutes(name.get(), listed, hash.get()),
+                        () -> builder.token(name.get(), role, shards, hash.get()));
             } catch (IllegalArgumentException e) {
                 section.problem(section.lineOf("name"), e.getMessage());
             }

@@ -115,7 +115,8 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
     /** Returns the shards on which the caller has its role, for a question that any of them can answer. Those on this node come first. */
     List<ShardId> anyShard() {
         List<ShardId> allowed = new ArrayList<>(route.shards());
-        allowed.removeIf(shard -> !call.caller().has(role, shard));
+        // A limited caller has no role, and its permission covers all shards or none.
+        allowed.removeIf(shard -> !call.caller().isLimited() && !call.caller().has(role, shard));
         if (allowed.isEmpty()) {
             authorize(route.shards().get(0));
         }

@@ -4,6 +4,7 @@ import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
+import io.quorate.statemachine.access.Permission;
 import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.access.ShardRoles;
 import io.quorate.statemachine.node.check.NodeCertificate;
@@ -73,6 +74,7 @@ final class RequestGuard {
         Optional<AccessRole> role =
                 call.route().role().filter(needed -> !call.caller().has(needed));
         return role.isPresent()
+                && !call.caller().isLimited()
                 && RouteScope.isRoutable(call.route())
                 && !call.caller().has(role.get(), shardInPath(call));
     }
@@ -93,7 +95,7 @@ final class RequestGuard {
 
     /** Demands a role on the shard in the path if that is the route's scope, and otherwise on the whole cluster. */
     void require(HttpCall call, Caller caller, AccessRole role) {
-        if (caller.has(role)) {
+        if (caller.has(role) || requirePermission(call, caller, role)) {
             return;
         }
         if (caller.shards().equals(ShardRoles.NONE) || RouteScope.of(call.route()) != RouteScope.PATH) {
@@ -103,9 +105,27 @@ final class RequestGuard {
     }
 
     void require(HttpCall call, Caller caller, AccessRole role, ShardId shard) {
-        if (!caller.has(role, shard)) {
+        if (!caller.has(role, shard) && !requirePermission(call, caller, role)) {
             throw denial(caller, access().deny(caller, role, shard, call.describe()));
         }
+    }
+
+    /**
+     * Returns true if a permission stands in for a role. It covers each shard that the name in the path leads to, so it follows splits.
+     *
+     * @throws HttpProblem if a permission would do, and a limited caller lacks it
+     */
+    private boolean requirePermission(HttpCall call, Caller caller, AccessRole role) {
+        if (!caller.isLimited() || !AccessRole.WRITER.includes(role)) {
+            return false;
+        }
+        Optional<Permission> needed = NamedRoutes.permissionOf(call);
+        if (needed.isPresent() && !caller.may(needed.get(), shardInPath(call))) {
+            throw denial(
+                    caller,
+                    access().deny(caller, needed.get(), shardInPath(call).value()));
+        }
+        return needed.isPresent();
     }
 
     private static HttpProblem denial(Caller caller, String message) {

@@ -110,9 +110,28 @@ public final class AccessControl {
                         describe(caller.shards().on(shard).or(caller::role)) + " on shard " + shard);
     }
 
+    /**
+     * Writes to the audit log that a limited caller lacks a permission, and returns the message for the caller.
+     *
+     * @param place the route or the shard, as in {@code shard market-1}
+     */
+    @Internal
+    public String deny(Caller caller, Permission needed, String place) {
+        return refuse(
+                caller,
+                nameOf(caller) + " lacks " + AuditLog.printable(needed.toString(), AuditLog.MAX_NAME_CHARS) + " on "
+                        + AuditLog.printable(place, AuditLog.MAX_NAME_CHARS));
+    }
+
     private String refuse(Caller caller, AccessRole needed, String action, String held) {
-        String reason = AuditLog.printable(action, AuditLog.MAX_NAME_CHARS) + " needs the role " + needed + ", but "
-                + nameOf(caller) + " has " + held;
+        return refuse(
+                caller,
+                AuditLog.printable(action, AuditLog.MAX_NAME_CHARS) + " needs the role " + needed + ", but "
+                        + nameOf(caller) + " has "
+                        + (caller.isLimited() ? "only permissions for listed requests" : held));
+    }
+
+    private String refuse(Caller caller, String reason) {
         audit.refusal(
                 limitedAs(caller),
                 reason + caller.address().map(address -> ", from " + address).orElse(""));

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.access;
 
+import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import java.security.MessageDigest;
@@ -15,16 +16,19 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
 
-/** Gives roles to certificates, by their common name, and to tokens, by their hash. Everyone else has none. Immutable. */
+/** Gives roles or permissions to certificates, by their common name, and to tokens, by their hash. Everyone else has none. Immutable. */
 @Stable
 public final class AccessPolicy {
     private static final String ANY = "*";
 
-    private record Grant(Optional<AccessRole> role, ShardRoles shards) {
-        static final Grant NONE = new Grant(Optional.empty(), ShardRoles.NONE);
+    private record Grant(Optional<AccessRole> role, ShardRoles shards, Map<ShardId, RoutePermissions> routes) {
+        static final Grant NONE = new Grant(Optional.empty(), ShardRoles.NONE, Map.of());
 
-        /** A lower role on a shard would look like a restriction without being one. */
+        /** A lower role on a shard, or permissions beside a role, would look like a restriction without being one. */
         Grant {
+            if (!routes.isEmpty() && (role.isPresent() || !shards.equals(ShardRoles.NONE))) {
+                throw new IllegalArgumentException("permissions on routes cannot restrict a role; remove one of them");
+            }
             shards.byPattern().forEach((pattern, own) -> {
                 if (role.isPresent() && !own.includes(role.get())) {
                     throw new IllegalArgumentException("the role " + own + " on '" + pattern
@@ -34,7 +38,7 @@ public final class AccessPolicy {
         }
 
         Caller heldBy(String name) {
-            return new Caller(name, true, role, shards, Optional.empty());
+            return new Caller(name, true, role, shards, routes, Optional.empty());
         }
     }
 
@@ -136,7 +140,7 @@ public final class AccessPolicy {
             if (before.role().isPresent()) {
                 throw new IllegalArgumentException("certificate '" + commonName + "' is listed twice");
             }
-            certificates.put(commonName, new Grant(Optional.of(role), before.shards()));
+            certificates.put(commonName, new Grant(Optional.of(role), before.shards(), before.routes()));
             return this;
         }
 
@@ -149,8 +153,42 @@ public final class AccessPolicy {
             if (!before.shards().equals(ShardRoles.NONE)) {
                 throw new IllegalArgumentException("the shards of certificate '" + commonName + "' are listed twice");
             }
-            certificates.put(commonName, new Grant(before.role(), shards));
+            certificates.put(commonName, new Grant(before.role(), shards, before.routes()));
             return this;
+        }
+
+        /**
+         * Limits the certificates that have a common name or a prefix to some requests. That name can have no role.
+         *
+         * @param routes the permissions by the name of a route, or of a single shard
+         */
+        public Builder certificateOnRoutes(String commonName, Map<String, RoutePermissions> routes) {
+            Grant before = grantOf(commonName);
+            if (!before.routes().isEmpty()) {
+                throw new IllegalArgumentException("the routes of certificate '" + commonName + "' are listed twice");
+            }
+            certificates.put(commonName, new Grant(before.role(), before.shards(), checked(routes)));
+            return this;
+        }
+
+        private static Map<ShardId, RoutePermissions> checked(Map<String, RoutePermissions> routes) {
+            if (routes.isEmpty()) {
+                throw new IllegalArgumentException("list at least one route");
+            }
+            if (routes.containsKey(ShardId.METADATA.value())) {
+                throw new IllegalArgumentException("the shard 'meta' is open only to roles on the whole cluster");
+            }
+            Map<ShardId, RoutePermissions> named = new HashMap<>();
+            routes.forEach((route, permissions) -> named.put(routeName(route), permissions));
+            return Map.copyOf(named);
+        }
+
+        private static ShardId routeName(String text) {
+            try {
+                return new ShardId(text);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("'" + text + "' is not the name of a route, such as 'market'", e);
+            }
         }
 
         private Grant grantOf(String commonName) {
@@ -176,11 +214,24 @@ public final class AccessPolicy {
 
         /** Gives a token roles on single shards, and optionally one on the whole cluster. */
         public Builder token(String name, Optional<AccessRole> role, ShardRoles shards, String sha256) {
+            return token(name, new Grant(role, shards, Map.of()), sha256);
+        }
+
+        /**
+         * Limits a token to some requests.
+         *
+         * @param routes the permissions by the name of a route, or of a single shard
+         */
+        public Builder tokenOnRoutes(String name, Map<String, RoutePermissions> routes, String sha256) {
+            return token(name, new Grant(Optional.empty(), ShardRoles.NONE, checked(routes)), sha256);
+        }
+
+        private Builder token(String name, Grant grant, String sha256) {
             if (!name.matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}")) {
                 throw new IllegalArgumentException(
                         "a token's name has 1 to 64 letters, digits and characters of ._@-, and starts with a letter or digit");
             }
-            if (role.equals(Optional.of(AccessRole.NODE))) {
+            if (grant.role().equals(Optional.of(AccessRole.NODE))) {
                 throw new IllegalArgumentException(
                         "token '" + name + "' cannot have the role node; only a certificate can");
             }
@@ -188,7 +239,7 @@ public final class AccessPolicy {
                 throw new IllegalArgumentException(
                         "token '" + name + "' needs its SHA-256 hash as 64 hexadecimal digits, not the token itself");
             }
-            Caller caller = new Grant(role, shards).heldBy("token " + name);
+            Caller caller = grant.heldBy("token " + name);
             if (tokens.putIfAbsent(sha256.toLowerCase(Locale.ROOT), caller) != null) {
                 throw new IllegalArgumentException("the hash of token '" + name + "' is listed twice");
             }

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.access;
 
 import io.quorate.topology.ShardId;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -11,15 +12,32 @@ import java.util.Optional;
  * @param authenticated whether it showed a trusted certificate or a known token
  * @param role its role on the whole cluster, if it has one
  * @param shards its further roles on single shards
+ * @param routes its permissions, by the name of a route or a shard. A caller that has any has no role
  * @param address the IP address of its connection, if that is known
  */
 public record Caller(
-        String name, boolean authenticated, Optional<AccessRole> role, ShardRoles shards, Optional<String> address) {
+        String name,
+        boolean authenticated,
+        Optional<AccessRole> role,
+        ShardRoles shards,
+        Map<ShardId, RoutePermissions> routes,
+        Optional<String> address) {
     public Caller {
+        routes = Map.copyOf(routes);
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(role, "role");
         Objects.requireNonNull(shards, "shards");
         Objects.requireNonNull(address, "address");
+    }
+
+    /** Creates a caller without permissions. */
+    public Caller(
+            String name,
+            boolean authenticated,
+            Optional<AccessRole> role,
+            ShardRoles shards,
+            Optional<String> address) {
+        this(name, authenticated, role, shards, Map.of(), address);
     }
 
     /** Creates a caller without an address or roles on single shards. */
@@ -29,7 +47,17 @@ public record Caller(
 
     /** Returns this caller with the address that the audit log shows. */
     public Caller from(String remoteAddress) {
-        return new Caller(name, authenticated, role, shards, Optional.of(remoteAddress));
+        return new Caller(name, authenticated, role, shards, routes, Optional.of(remoteAddress));
+    }
+
+    /** Returns whether the caller has permissions in place of a role. */
+    public boolean isLimited() {
+        return !routes.isEmpty();
+    }
+
+    /** Returns whether the caller's permissions under the name of a route or a shard include one. Its roles do not count. */
+    public boolean may(Permission needed, ShardId route) {
+        return routes.containsKey(route) && routes.get(route).includes(needed);
     }
 
     /** Returns whether the caller has this role or a higher one on the whole cluster. */
