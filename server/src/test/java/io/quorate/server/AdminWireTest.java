@@ -15,6 +15,7 @@ import io.quorate.failover.procedure.OperationOps;
 import io.quorate.failover.procedure.calls.ArbiterCalls;
 import io.quorate.failover.procedure.calls.PolicyCalls;
 import io.quorate.server.support.SupportOps;
+import io.quorate.statemachine.cluster.admin.RequestReport;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
@@ -73,6 +74,7 @@ class AdminWireTest {
             PlaceOps.class,
             HandOverOps.class,
             PendingOps.class,
+            RequestReport.class,
             RecoveryProtocol.class,
             SalvageOperations.class,
             ProtectionLapses.class,

@@ -159,6 +159,7 @@ class CommandAnswersTest {
                 "tables call events Request",
                 "tables refused events",
                 "tables lost events",
+                "tables requests events",
                 "tables get events t k",
                 "tables scan events t",
                 "tables export events t --save " + directory.resolve("rows"),

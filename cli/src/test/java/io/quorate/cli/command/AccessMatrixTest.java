@@ -85,7 +85,7 @@ class AccessMatrixTest {
 
     private static final Map<String, AccessRole> OPERATIONS = table(Map.of(
             AccessRole.READER, """
-            operations.list operations.show pending.count
+            operations.list operations.show pending.count requests.list
             hello status members health query log.tail log.changes log.numbering log.outcomes nodes.list routes.list shards.list skips.list slots.list
             slots.use versions.survey failover.status failover.plan failover.history arbiter.status losses.list backup.schedule.get""",
             AccessRole.OPERATOR, """

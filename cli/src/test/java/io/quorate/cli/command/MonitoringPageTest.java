@@ -4,7 +4,9 @@ import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.cli.fixture.Tickets;
 import io.quorate.cli.process.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -53,7 +55,7 @@ class MonitoringPageTest {
         Map<String, String> documented = typesByName(TABLE_ROW, Files.readString(PAGE));
         documented.remove("quorate_tls_expiry_seconds"); // these nodes have no TLS; TlsRenewalTest reads it
         List<Integer> httpPorts = FreePorts.pick(NODES);
-        try (LocalCluster nodes = LocalCluster.daemons(directory)) {
+        try (LocalCluster nodes = LocalCluster.daemons(directory, node -> new Tickets())) {
             for (int node = 1; node <= NODES; node++) {
                 nodes.start(
                         node,
@@ -61,6 +63,7 @@ class MonitoringPageTest {
                                 + httpPorts.get(node - 1) + "\n");
             }
             createShardWithEveryFeature(nodes.servers(NODES));
+            countRequests(nodes);
 
             // Senders and the stripe keeper register their metrics in the background.
             await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
@@ -71,6 +74,24 @@ class MonitoringPageTest {
                         .containsExactlyInAnyOrderEntriesOf(exported);
             });
         }
+    }
+
+    /** Each call counts once, although two replicas apply it. */
+    private static void countRequests(LocalCluster nodes) {
+        nodes.run("shards create fair --application tickets --replicas " + NODES);
+        nodes.eventually(Tickets.buy("fair", ""));
+        nodes.expect(ExitCode.REFUSED, Tickets.buy("fair", "sold-out"));
+        nodes.run("tables call fair Holds {\"owner\":\"ann\"}");
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
+                        nodes.run("tables requests fair --sort calls").lines().map(line -> line.replaceFirst(
+                                        "(\\d+) +\\d+ +[\\d.]+", "$1")
+                                .replaceAll(" +", " ")))
+                .containsExactly(
+                        "REQUEST KIND CALLS HANDLER us P99 ms REFUSALS",
+                        "Buy command 2 sold-out: 1",
+                        "Holds query 1",
+                        "Lapse timer 1",
+                        "Notify message 1"));
     }
 
     private void createShardWithEveryFeature(String servers) throws IOException {

@@ -1,10 +1,12 @@
 package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.cli.fixture.Tickets;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.monitoring.MonitoringFiles;
 import io.quorate.cli.monitoring.PrometheusProcess;
@@ -70,7 +72,7 @@ class PrometheusScrapeTest {
                 List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"),
                 settings(3) + "preset: many-shards\n");
         full.launch(3);
-        lean = LocalCluster.daemons(directory);
+        lean = LocalCluster.daemons(directory, node -> new Tickets());
         lean.start(1, settings(1) + "metrics: lean\n");
         lean.start(2, settings(2) + "metrics: lean\n");
         full.awaitListening(3);
@@ -80,6 +82,9 @@ class PrometheusScrapeTest {
         for (String shard : List.of("orders", "ledger", "carts", "witnessed")) {
             run("kv put " + shard + " key value");
         }
+        run("shards create fair --application tickets --nodes n1");
+        run(Tickets.buy("fair", ""));
+        assertThatThrownBy(() -> run(Tickets.buy("fair", "sold-out"))).hasMessageContaining("sold-out");
         run("backup schedule " + directory.resolve("backups") + " --every 24h");
     }
 

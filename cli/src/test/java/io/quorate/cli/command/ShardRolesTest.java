@@ -54,7 +54,7 @@ class ShardRolesTest {
     private static final List<String> ENGINES = List.of("raft", "paxos", "gossip");
     private static final String DISCOVERY = "hello status nodes.list shards.list routes.list";
     private static final String READS = DISCOVERY + " query log.tail log.changes log.numbering log.outcomes"
-            + " pending.count slots.list skips.list versions.survey arbiter.status";
+            + " pending.count requests.list slots.list skips.list versions.survey arbiter.status";
     private static final String OPERATES = READS
             + " slots.change checkpoint digest verify leader.transfer shard.promote shard.demote archive.complete";
     private static final Bytes KEY = Bytes.utf8("key");

@@ -19,6 +19,7 @@ final class LeanSelection {
             "quorate.rejects;reason=queue_full;",
             "quorate.rejects;reason=too_many_sessions;",
             "quorate.rejects;reason=unavailable;",
+            "quorate.request.",
             "quorate.sessions;",
             "quorate.slot.held.bytes;",
             "quorate.slot.lag.entries;",

@@ -109,6 +109,10 @@ final class MetricHelp {
             Map.entry("quorate_store_stall_seconds_total", "Time that writes have waited for flushes and compactions."),
             Map.entry(
                     "quorate_handler_failures_total", "Commands that were refused for an exception of their handler."),
+            Map.entry("quorate_request_calls_total", "Calls of a request's handler."),
+            Map.entry("quorate_request_refusals_total", "Calls that a request's handler has refused, by code."),
+            Map.entry("quorate_request_handler_seconds_total", "Time spent in a request's handler."),
+            Map.entry("quorate_request_latency_seconds", "Time from a request's arrival to its answer."),
             Map.entry("quorate_timers", "Timers that are pending."),
             Map.entry("quorate_slots", "Replication slots of the shard."),
             Map.entry(

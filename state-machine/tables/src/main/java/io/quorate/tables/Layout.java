@@ -233,6 +233,10 @@ final class Layout {
                 .filter(handler -> !handler.kind().isQuery() && handler.since() <= version);
     }
 
+    Optional<Handler<?, ?>> findRequest(String name) {
+        return Optional.ofNullable(handlers.get(name));
+    }
+
     Handler<?, ?> query(String name) {
         Handler<?, ?> handler = handlers.get(name);
         if (handler == null || !handler.kind().isQuery()) {

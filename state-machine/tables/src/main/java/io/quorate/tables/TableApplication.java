@@ -2,6 +2,8 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
+import io.quorate.statemachine.app.RequestObserver;
+import io.quorate.statemachine.app.RequestObserver.Source;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.route.MessageSender;
@@ -71,6 +73,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
 
     private final Schema schema;
     private final EmitTimes emitTimes = new EmitTimes();
+    private final HandlerTimes times = new HandlerTimes();
     private final RowCheck rowCheck = new RowCheck();
     private volatile Optional<Consumer<String>> unnamedKeys = Optional.empty();
 
@@ -185,16 +188,21 @@ public class TableApplication implements Application, Inspectable, MessageSender
             in.observe(context.erasures.observerOf(handler));
         }
         Request<?> request = handler.decode(in);
-        return () -> run(layout, handler, request, context, transaction, keyUse(handler, command, request));
+        Source source = entry.record().timer().isPresent() ? Source.TIMER : Source.COMMAND;
+        return () -> times.run(
+                handler,
+                source,
+                () -> run(layout, handler, request, context, transaction, keyUse(handler, command, request)));
     }
 
     private Optional<MessageReceiver.Unapplied> receive(
             Layout layout,
-            Bytes message,
+            Messages.Message sent,
             LogEntry entry,
             long revision,
             RandomGenerator random,
             StateTransaction transaction) {
+        Bytes message = sent.request();
         TupleReader in = new TupleReader(message);
         Handler<?, ?> handler;
         Request<?> request;
@@ -209,7 +217,11 @@ public class TableApplication implements Application, Inspectable, MessageSender
                 CommandContext.ofMessage(entry, handler.name(), revision, random, transaction.featureLevel());
         transaction.keepChanges();
         try {
-            run(layout, handler, request, context, transaction, keyUse(handler, message, request));
+            times.run(
+                    handler,
+                    Source.MESSAGE,
+                    () -> run(layout, handler, request, context, transaction, keyUse(handler, message, request)));
+            times.delivered(handler, transaction.wallClockMillis(entry) - sent.sentMillis());
             return Optional.empty();
         } catch (Refusal refusal) {
             transaction.undoChanges();
@@ -286,6 +298,18 @@ public class TableApplication implements Application, Inspectable, MessageSender
         unnamedKeys = Optional.of(listener);
     }
 
+    @Internal
+    @Override
+    public final void reportRequestsTo(RequestObserver observer) {
+        times.reportTo(observer);
+    }
+
+    @Internal
+    @Override
+    public final Optional<String> nameForMetrics(Bytes request) {
+        return HandlerTimes.nameOf(schema.newest(), request);
+    }
+
     private KeyUse keyUse(Handler<?, ?> handler, Bytes encoded, Request<?> request) {
         try {
             return unnamedKeys
@@ -335,7 +359,10 @@ public class TableApplication implements Application, Inspectable, MessageSender
                 ? Optional.empty()
                 : Optional.of(keyUse(handler, query, request));
         try {
-            return QueryAnswers.of(handler.run(request, new Reads(layout, view, stored.isEmpty(), keys)));
+            return QueryAnswers.of(times.run(
+                    handler,
+                    Source.QUERY,
+                    () -> handler.run(request, new Reads(layout, view, stored.isEmpty(), keys))));
         } catch (Refusal refusal) {
             return QueryAnswers.of(refusal, libraryCodes);
         }

@@ -56,7 +56,8 @@ import picocli.CommandLine.Spec;
             TablesCommand.Import.class,
             TablesCallCommand.class,
             TablesRefusedCommand.class,
-            TablesLostCommand.class
+            TablesLostCommand.class,
+            TablesRequestsCommand.class
         })
 public final class TablesCommand extends CommandGroup {
     /** Finds a route or a shard. */

@@ -62,6 +62,14 @@ public interface Inspectable {
     /** Is called in place of {@code apply} for an entry that an operator has skipped, from feature level 13 on. It runs no handler. */
     default void skipped(LogEntry entry, StateTransaction transaction) {}
 
+    /** From now on, reports each call of a handler. */
+    default void reportRequestsTo(RequestObserver observer) {}
+
+    /** Returns the name of a command or query that the application declares; empty for any other bytes. */
+    default Optional<String> nameForMetrics(Bytes request) {
+        return Optional.empty();
+    }
+
     /** Reads a bounded part of the state, under the rules of {@link Application#query}. */
     Report inspect(StateView view);
 

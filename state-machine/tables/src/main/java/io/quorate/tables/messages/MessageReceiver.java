@@ -23,7 +23,7 @@ public final class MessageReceiver {
     /** Runs a handler as it runs for a client, and undoes its writes unless the message is applied. */
     public interface Handlers {
         /** Returns empty if the message was applied. */
-        Optional<Unapplied> run(Bytes request, long revision, RandomGenerator random);
+        Optional<Unapplied> run(Message message, long revision, RandomGenerator random);
     }
 
     /** Why a message was not applied. */
@@ -51,7 +51,7 @@ public final class MessageReceiver {
 
     static Receipt apply(Deliver batch, LogEntry entry, StateTransaction transaction, Handlers handlers) {
         MessageReceiver receiver = new MessageReceiver(entry, transaction);
-        return receiver.apply(batch, request -> receiver.handle(handlers, request));
+        return receiver.apply(batch, message -> receiver.handle(handlers, message));
     }
 
     /** Keeps the messages of a batch that an operator has skipped as refused ones, or their sender would repeat the batch. */
@@ -59,10 +59,10 @@ public final class MessageReceiver {
         MessageReceiver receiver = new MessageReceiver(entry, transaction);
         RefusalText refusal = new RefusalText(
                 "its batch has halted the shard, and an operator has skipped that", Optional.of("skipped"));
-        receiver.apply(batch, request -> receiver.keep(request, refusal));
+        receiver.apply(batch, message -> receiver.keep(message.request(), refusal));
     }
 
-    private Receipt apply(Deliver batch, Function<Bytes, Optional<String>> handle) {
+    private Receipt apply(Deliver batch, Function<Message, Optional<String>> handle) {
         MessageMarks marks = new MessageMarks(entry, transaction);
         if (marks.hasGapBefore(batch)) {
             return receipt(
@@ -80,7 +80,7 @@ public final class MessageReceiver {
             Bytes routingKey = RoutingKeys.ofRequest(message.request());
             if (!marks.isRepeat(message, routingKey)) {
                 obstacle = transaction.owns(routingKey)
-                        ? handle.apply(message.request())
+                        ? handle.apply(message)
                         : Optional.of("it does not own the key " + CodecException.quote(routingKey.utf8()));
                 if (obstacle.isPresent()) {
                     break;
@@ -108,10 +108,10 @@ public final class MessageReceiver {
     }
 
     /** Returns why the message must wait. */
-    private Optional<String> handle(Handlers handlers, Bytes encoded) {
-        Unapplied unapplied = handlers.run(encoded, nextRevision, random).orElse(null);
+    private Optional<String> handle(Handlers handlers, Message message) {
+        Unapplied unapplied = handlers.run(message, nextRevision, random).orElse(null);
         if (unapplied instanceof Declined declined) {
-            return keep(encoded, declined.refusal());
+            return keep(message.request(), declined.refusal());
         } else if (unapplied instanceof Postponed postponed) {
             congested = postponed.congested();
             jammed = postponed.jammed();

@@ -13,6 +13,7 @@ import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.access.ShardRoles;
+import io.quorate.statemachine.cluster.admin.RequestReport;
 import io.quorate.statemachine.cluster.controller.ClusterOperations;
 import io.quorate.statemachine.cluster.controller.NodeRegistry;
 import io.quorate.statemachine.cluster.controller.RosterOperations;
@@ -218,6 +219,10 @@ public final class NodeOperations implements AdminHandler {
                 (request, call) ->
                         new Logged(await("checkpoint", replica(request.shard()).checkpoint(timeout(call)))));
         serve(LogOps.DIGEST, request -> VerifyOperations.digest(replica(request.shard())));
+        serve(
+                RequestReport.OPERATION,
+                request -> new RequestReport.OfReplica(
+                        replica(request.shard()).hostedApplication().requestTotals()));
         onShard(PendingOps.COUNT, PendingOperations::count);
         onShard(
                 PendingOps.SAVE,

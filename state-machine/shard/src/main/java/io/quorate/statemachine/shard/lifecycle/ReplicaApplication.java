@@ -5,9 +5,11 @@ import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.app.MigrationStage;
 import io.quorate.statemachine.shard.write.ShardAppends;
 import io.quorate.statemachine.store.apply.AppliedState;
+import io.quorate.statemachine.store.hosted.RequestTotals;
 import io.quorate.statemachine.store.hosted.ShardApplication;
 import io.quorate.statemachine.store.replica.NamedKeys;
 import io.quorate.wal.log.Lsn;
+import java.util.List;
 import java.util.Optional;
 
 /** The {@link ShardApplication} of one replica. */
@@ -30,6 +32,11 @@ record ReplicaApplication(AppliedState state, ShardAppends appends) implements S
     @Override
     public Optional<Inspectable.Report> inspection() {
         return leads() ? state.reader().inspection() : Optional.empty();
+    }
+
+    @Override
+    public List<RequestTotals> requestTotals() {
+        return appends.requests().totals();
     }
 
     @Override

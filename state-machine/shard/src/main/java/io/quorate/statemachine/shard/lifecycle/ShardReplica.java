@@ -113,7 +113,7 @@ final class ShardReplica implements ManagedShard, GroupEvents {
         this.retention = new RetentionLimit(context, this::retainedBytes);
         this.appends = new ShardAppends(context, retention, this::readBarrier);
         PrimaryWatch primary = new PrimaryWatch(System::nanoTime, new SecureRandom());
-        this.reads = new ShardReads(context, primary, appends.lease());
+        this.reads = new ShardReads(context, primary, appends.lease(), appends.requests());
         this.checkpoints = new ShardCheckpoints(context, driver, keeper, this::isShortOfSpace);
         this.committed = committed;
         this.system = new SystemAppends(state, appends);

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.read;
 
+import io.quorate.statemachine.app.RequestObserver.Source;
 import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.client.concurrent.DeferredWakeups;
 import io.quorate.statemachine.client.concurrent.SharedRounds;
@@ -9,6 +10,7 @@ import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.store.apply.AppliedState;
 import io.quorate.statemachine.store.apply.StateReader;
 import io.quorate.statemachine.store.apply.WitnessStore;
+import io.quorate.statemachine.store.health.RequestMetrics;
 import io.quorate.topology.Peer;
 import io.quorate.wal.engine.ThreadWatch;
 import io.quorate.wal.engine.Work;
@@ -44,13 +46,15 @@ public final class ShardReads {
 
     private final PrimaryWatch primary;
     private final LeaseGate lease;
+    private final RequestMetrics requests;
     private final QueryRunner queries;
     private final RoundRelay relay;
     private final Set<WaitingRead> waitingReads = ConcurrentHashMap.newKeySet();
     /** Monotonic time at which a linearizable barrier began that this replica has caught up with; NEVER before the first. */
     private final AtomicLong freshAsOfNanos = new AtomicLong(NEVER);
 
-    public ShardReads(ShardContext shard, PrimaryWatch primary, LeaseGate lease) {
+    public ShardReads(ShardContext shard, PrimaryWatch primary, LeaseGate lease, RequestMetrics requests) {
+        this.requests = requests;
         this.lease = lease;
         this.primary = primary;
         this.shard = shard;
@@ -66,8 +70,12 @@ public final class ShardReads {
 
     /** As {@link io.quorate.statemachine.store.hosted.ManagedShard#query}. */
     public CompletableFuture<QueryResult> query(Bytes query, ReadConsistency consistency, Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long arrival = System.nanoTime();
+        long deadline = arrival + timeout.toNanos();
         CompletableFuture<QueryResult> answer = new CompletableFuture<>();
+        if (requests.isObserving()) {
+            answer.thenRun(() -> requests.answered(query, Source.QUERY, arrival));
+        }
         boolean batched = DeferredWakeups.isDeferring();
         readBarrier(consistency, deadline).whenComplete((lsn, failure) -> {
             if (failure == null) {

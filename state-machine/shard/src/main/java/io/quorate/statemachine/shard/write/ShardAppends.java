@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.write;
 
+import io.quorate.statemachine.app.RequestObserver.Source;
 import io.quorate.statemachine.host.AppendListener;
 import io.quorate.statemachine.shard.LeaseGate;
 import io.quorate.statemachine.shard.NodeContext;
@@ -7,6 +8,7 @@ import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.store.batch.PendingAppend;
 import io.quorate.statemachine.store.batch.PendingBatch;
 import io.quorate.statemachine.store.batch.RaftBatcher;
+import io.quorate.statemachine.store.health.RequestMetrics;
 import io.quorate.statemachine.store.hosted.ShardTimes;
 import io.quorate.statemachine.store.replica.KvOwnership;
 import io.quorate.statemachine.store.replica.StoredMigration;
@@ -64,6 +66,7 @@ public final class ShardAppends {
     private volatile Optional<Rejected> backPressure = Optional.empty();
     private final AwaitedStandbys standbys;
     private final ShardTime time;
+    private final RequestMetrics requests;
     private final LeaseGate lease;
     private final RetentionLimit retention;
     private final Optional<AppendValidation> validation;
@@ -84,6 +87,11 @@ public final class ShardAppends {
                 shard.descriptor().shard(),
                 () -> shard.state().facts().standing().guard(),
                 System::nanoTime);
+        this.requests = RequestMetrics.of(
+                shard.state().application(),
+                shard.descriptor().shard(),
+                shard.metrics().registry(),
+                () -> current);
         this.time = new ShardTime(shard, () -> batcher().pump());
         this.batcher = new RaftBatcher(
                 node.limits(),
@@ -104,6 +112,10 @@ public final class ShardAppends {
 
     private Optional<ShardTimes> times() {
         return current && !shard.state().facts().standing().standby() ? Optional.of(time.times()) : Optional.empty();
+    }
+
+    public RequestMetrics requests() {
+        return requests;
     }
 
     public LeaseGate lease() {
@@ -165,12 +177,17 @@ public final class ShardAppends {
             Duration timeout,
             boolean prefixOnly,
             AppendListener listener) {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long arrival = System.nanoTime();
+        long deadline = arrival + timeout.toNanos();
         List<PendingAppend> appends = new ArrayList<>(records.size());
         boolean internal = false;
         AppendListener counted = (position, outcome) -> {
             if (outcome instanceof Rejected rejected) {
                 shard.metrics().rejected(rejected.reason());
+            } else if (requests.isObserving() && records.get(position).kind() == EntryKind.USER) {
+                LogRecord record = records.get(position);
+                requests.answered(
+                        record.payload(), record.timer().isPresent() ? Source.TIMER : Source.COMMAND, arrival);
             }
             listener.completed(
                     position,

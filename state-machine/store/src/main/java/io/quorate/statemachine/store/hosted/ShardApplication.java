@@ -4,9 +4,10 @@ import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.app.MigrationStage;
 import io.quorate.wal.log.Lsn;
+import java.util.List;
 import java.util.Optional;
 
-/** The application that a replica runs, and what its state says of it. Thread-safe. API: internal. */
+/** The application that a replica runs, and what its state says of it. Thread-safe. */
 public interface ShardApplication {
     /** Returns the application, whatever the role of this replica. */
     Application instance();
@@ -19,6 +20,9 @@ public interface ShardApplication {
 
     /** Returns the application's report on its state, if it makes one and this replica {@link #leads}. */
     Optional<Inspectable.Report> inspection();
+
+    /** Returns the calls of the application's requests that this replica has counted. */
+    List<RequestTotals> requestTotals();
 
     /** Returns true if this build of the application names the keys of its requests. */
     boolean namesKeys();

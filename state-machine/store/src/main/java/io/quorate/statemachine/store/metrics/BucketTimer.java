@@ -43,6 +43,11 @@ public final class BucketTimer extends Timer {
         return counts;
     }
 
+    /** Returns the upper bound of a bucket, from 0. */
+    public static double boundSeconds(int bucket) {
+        return BOUNDS_NANOS[bucket] / 1e9;
+    }
+
     private static final class Buckets implements Reservoir {
         private final RecentReservoir recent = new RecentReservoir();
         private final AtomicLongArray counts = new AtomicLongArray(BOUNDS_NANOS.length + 1);
