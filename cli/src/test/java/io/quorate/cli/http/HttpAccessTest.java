@@ -99,6 +99,8 @@ class HttpAccessTest {
             reader POST /api/v1/shards/{shard}/queries/{request}
             reader GET /api/v1/shards/{shard}/openapi.json
             writer POST /api/v1/shards/{shard}/commands/{request}
+            writer POST /api/v1/shards/{shard}/outboxes/{outbox}/receive
+            writer POST /api/v1/shards/{shard}/outboxes/{outbox}/acknowledge
             reader GET /api/v1/shards/{shard}/items
             reader GET /api/v1/shards/{shard}/items/{key}
             writer POST /api/v1/shards/{shard}/items/{key}
@@ -124,8 +126,8 @@ class HttpAccessTest {
             operator PUT /api/v1/planner/spares/{node}
             operator DELETE /api/v1/planner/spares/{node}
             """;
-    private static final Pattern ROUTABLE =
-            Pattern.compile(".*\\{shard}/(keys|items|changes|query|entries|transactions|commands|queries|openapi).*");
+    private static final Pattern ROUTABLE = Pattern.compile(
+            ".*\\{shard}/(keys|outboxes|items|changes|query|entries|transactions|commands|queries|openapi).*");
     private static final Logger AUDIT = (Logger) LoggerFactory.getLogger("io.quorate.audit");
     private static final ListAppender<ILoggingEvent> AUDITED = new ListAppender<>();
     private static final AccessToken TOKEN = AccessToken.generate();

@@ -224,6 +224,11 @@ class HttpApiTest {
         api.post("shards/bank/commands/Deposit?concern=all", "{'owner':'ann','cents':5}")
                 .expect(200, "\"missing\":[]");
         api.post("shards/bank/queries/Total", "{}").expect(200, "\"5\"");
+        String receipt = api.post("shards/bank/outboxes/deposits/receive", "")
+                .expect(200)
+                .at("/events/0/receipt");
+        api.post("shards/bank/outboxes/deposits/acknowledge", "{'receipts':['" + receipt + "']}")
+                .expect(204);
         api.get("shards/bank/openapi.json").expect(200, "DepositRequest");
         api.delete("shards/bank?confirm=true").expect(204);
     }

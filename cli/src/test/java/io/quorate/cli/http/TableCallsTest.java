@@ -5,17 +5,22 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.cli.manual.ManualPage;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -107,6 +112,9 @@ class TableCallsTest {
         api.post("shards/bank/commands/Deposit", "{'owner':'Ann','cents':5}").expect(200);
         String paid = once.post("shards/bank/commands/Pay", pay).expect(200).text();
 
+        String deposits = "shards/bank/outboxes/deposits/";
+        ApiCaller.Exchange early = api.post(deposits + "receive", "").expect(200);
+
         CompletableFuture<String> split = CompletableFuture.supplyAsync(() -> nodes.run("shards split whole --yes"));
         int total = 5;
         for (int afterSplit = 0; afterSplit < 8; afterSplit += split.isDone() ? 1 : 0) {
@@ -120,6 +128,16 @@ class TableCallsTest {
         }
         split.join();
 
+        api.post(deposits + "acknowledge", receipts(early)).expect(204);
+        List<String> owners = new ArrayList<>();
+        while (owners.size() < total - 5) {
+            ApiCaller.Exchange batch = api.post(deposits + "receive", "").expect(200, "receipt");
+            owners.addAll(batch.json().findValuesAsText("owner"));
+            api.post(deposits + "acknowledge", receipts(batch)).expect(204);
+        }
+        assertThat(owners).doesNotHaveDuplicates().doesNotContain("ann");
+        api.post(deposits + "receive?waitMillis=0", "").expect(200, "[]");
+
         api.post("shards/bank/commands/Pay", pay).expect(409, "CROSS_SHARD");
         once.post("shards/bank/commands/Pay", pay).expect(200, paid);
         assertThat(result("shards/bank/queries/Everyone", "{'limit':2}"))
@@ -128,6 +146,63 @@ class TableCallsTest {
         assertThat(nodes.run("tables call bank Total")).isEqualTo("\"" + total + "\"");
         nodes.assertFails(
                 ExitCode.REFUSED, "one shard must own", "tables", "call", "bank", "Pay", pay.replace('\'', '"'));
+    }
+
+    private static String receipts(ApiCaller.Exchange batch) {
+        return "{'receipts':['" + String.join("','", batch.json().findValuesAsText("receipt")) + "']}";
+    }
+
+    @Test
+    void aConsumerWaitsForAnEventAndGetsItUntilItIsAcknowledged() {
+        String shard = create("mail");
+        String deposits = shard + "outboxes/deposits/";
+        api.post(deposits + "receive?waitMillis=1", "").expect(200, "{\"events\":[]}");
+        CompletableFuture<ApiCaller.Exchange> waiting = CompletableFuture.supplyAsync(() -> await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> api.post(deposits + "receive", "").expect(200),
+                        answer -> !answer.json().get("events").isEmpty()));
+        api.post(shard + "commands/Deposit", "{'owner':'ann','cents':5}").expect(200);
+        ApiCaller.Exchange batch = waiting.join().expect(200, "\"value\":{\"owner\":\"ann\",\"cents\":\"5\"}");
+
+        api.post(deposits + "acknowledge", "{'receipts':['" + batch.at("/events/0/id") + "']}")
+                .expect(400, "is not a receipt");
+        api.post(deposits + "acknowledge", "{'receipt':'a'}").expect(400, "unknown field");
+        api.post(deposits + "receive", "{'limit':1}").expect(400, "no body");
+        api.post(deposits + "receive?waitMillis=5001", "").expect(400, "from 0 to 5000");
+        api.post(shard + "outboxes/deposit/receive", "").expect(404, "no outbox");
+        api.post(shard + "outboxes/Deposits/receive", "").expect(404, "lower-case");
+        api.post(deposits + "receive", "").expect(200, batch.text());
+        api.post(deposits + "acknowledge", receipts(batch)).expect(204);
+        api.post(deposits + "acknowledge", receipts(batch)).expect(204);
+        api.post(deposits + "receive?waitMillis=0", "").expect(200, "[]");
+        assertThat(api.get(shard + "openapi.json").text())
+                .contains("/mail/outboxes/deposits/acknowledge", "DepositsEvent", "DepositsBatch");
+    }
+
+    @Test
+    @Tag("release") // It needs jq.
+    void theManualsConsumerPrintsAndDeletesTheEvents() throws Exception {
+        String shard = create("manual");
+        api.post(shard + "commands/Deposit", "{'owner':'ann','cents':500}").expect(200);
+        ManualPage page = ManualPage.of("docs/http-api.md");
+        String script = page.blocks("## Consume an outbox", "console")
+                .get(0)
+                .lines()
+                .filter(line -> line.startsWith("$ "))
+                .map(line -> line.substring(2).replace("/bank/", "/manual/"))
+                .collect(Collectors.joining("\n"));
+        ProcessBuilder bash = new ProcessBuilder("bash", "-e", "-o", "pipefail", "-c", script)
+                .directory(directory.toFile())
+                .redirectErrorStream(true);
+        bash.environment().putAll(Map.of("API", api.origin() + "/api/v1", "no_proxy", "*"));
+        Process process = bash.start();
+        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(process.waitFor()).as(printed).isZero();
+        assertThat(printed).contains("cents");
+        assertThat(page.section("## Consume an outbox")).contains(printed);
+        api.post(shard + "outboxes/deposits/receive?waitMillis=0", "").expect(200, "[]");
     }
 
     @Test

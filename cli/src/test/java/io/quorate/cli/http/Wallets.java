@@ -1,5 +1,6 @@
 package io.quorate.cli.http;
 
+import io.quorate.tables.Outbox;
 import io.quorate.tables.Page;
 import io.quorate.tables.Refusal;
 import io.quorate.tables.Request;
@@ -109,9 +110,17 @@ public final class Wallets extends TableApplication {
 
     static final Table<Key, Wallet> WALLETS = Table.of("wallets", Key.class, Wallet.class);
 
+    record Deposited(String owner, long cents) {}
+
+    static final Outbox<Deposited> DEPOSITS = Outbox.of("deposits", Deposited.class);
+
     static final Schema SCHEMA = Schema.builder("wallets", Call.class)
             .table(WALLETS)
-            .command(Deposit.class, (it, state) -> add(it.owner(), it.cents(), state))
+            .outbox(DEPOSITS)
+            .command(Deposit.class, (it, state) -> {
+                state.emit(DEPOSITS, new Deposited(it.owner(), it.cents()));
+                return add(it.owner(), it.cents(), state);
+            })
             .command(Pay.class, (it, state) -> {
                 add(it.from(), -it.cents(), state);
                 add(it.to(), it.cents(), state);

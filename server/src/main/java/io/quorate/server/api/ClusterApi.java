@@ -43,6 +43,7 @@ public final class ClusterApi implements NodeModule {
     private static final String PREFIX = "/api/v1/";
     private static final String KEY = "shards/{shard}/keys/{key...}";
     private static final String ITEM = "shards/{shard}/items/{key...}";
+    private static final String OUTBOX = "shards/{shard}/outboxes/{outbox}/";
     private static final String SLOT = "shards/{shard}/slots/{slot}";
 
     private Optional<ModuleContext> node = Optional.empty();
@@ -50,6 +51,7 @@ public final class ClusterApi implements NodeModule {
     private volatile Optional<ClusterGateway> gateway = Optional.empty();
 
     private final BodyDecoders decoders;
+    private final OutboxApi outboxes = new OutboxApi();
 
     public ClusterApi(HeapShares heap) {
         this.decoders = new BodyDecoders(heap);
@@ -133,6 +135,24 @@ public final class ClusterApi implements NodeModule {
                 routable(
                         read("GET", "shards/{shard}/openapi.json", Set.of(), CallApi::describe),
                         CallApi::describeRoute),
+                routable(
+                        data(
+                                "POST",
+                                OUTBOX + "receive",
+                                AccessRole.WRITER,
+                                Lane.KEYS,
+                                OutboxApi.RECEIVE_PARAMETERS,
+                                outboxes::receive),
+                        outboxes::receiveOfRoute),
+                routable(
+                        data(
+                                "POST",
+                                OUTBOX + "acknowledge",
+                                AccessRole.WRITER,
+                                Lane.KEYS,
+                                Set.of(),
+                                outboxes::acknowledge),
+                        outboxes::acknowledgeOfRoute),
                 routable(
                         write("POST", "shards/{shard}/transactions", KeyApi.WRITE_PARAMETERS, TransactionApi::run),
                         TransactionApi::ofRoute),

@@ -44,6 +44,11 @@ final class JsonSchemas {
         return of(name + "Result", shape, false);
     }
 
+    /** Returns the schema of another value that the node writes. */
+    Schema value(String name, Shape shape) {
+        return of(name, shape, false);
+    }
+
     /** Adds a named schema, and returns a reference to it. */
     Schema component(String name, Schema schema) {
         StringBuilder words = new StringBuilder();

@@ -75,6 +75,11 @@ final class ServiceDocument {
                     new PathItem().post(operation(request, schemas)));
         }
         Components shared = API.getComponents();
+        new OutboxPaths(
+                        "/api/v1/shards/" + name,
+                        schemas,
+                        shared.getParameters().get("outboxWait"))
+                .addTo(paths, service.outboxes());
         Components components = new Components()
                 .securitySchemes(shared.getSecuritySchemes())
                 .responses(shared.getResponses())

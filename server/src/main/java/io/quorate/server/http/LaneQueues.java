@@ -52,7 +52,11 @@ final class LaneQueues {
                 shard = "in a route, by " + call.caller().name();
             }
             int weight = bodyBytes <= SMALL_BODY_BYTES ? 0 : bodyBytes;
-            if (route.changes()) {
+            if (route.path().endsWith("/receive")) {
+                // These wait for events, so no other request may wait for them.
+                String outbox = call.text("outbox").orElse("");
+                return new Demand("receives from outbox " + outbox + " of " + shard, weight, MAX_RUNNING_JSON_READS);
+            } else if (route.changes()) {
                 return new Demand("writes to shard " + shard, weight, MAX_PER_QUEUE);
             }
             boolean raw =

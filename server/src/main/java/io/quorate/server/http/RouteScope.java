@@ -24,6 +24,8 @@ enum RouteScope {
             SHARD + "/commands/{request}",
             SHARD + "/queries/{request}",
             SHARD + "/openapi.json",
+            SHARD + "/outboxes/{outbox}/receive",
+            SHARD + "/outboxes/{outbox}/acknowledge",
             SHARD + "/entries",
             SHARD + "/query");
     private static final Map<String, RouteScope> OPERATOR_ROUTES = Map.of(

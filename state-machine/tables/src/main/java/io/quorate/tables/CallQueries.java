@@ -41,7 +41,8 @@ final class CallQueries {
                     schema.name(),
                     layout.version(),
                     operations(layout),
-                    layout.catalog().tables()));
+                    layout.catalog().tables(),
+                    layout.catalog().outboxes()));
         }
         throw new AssertionError("unhandled: " + question);
     }

@@ -2,10 +2,12 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.Codec;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.tables.calls.TableService;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleReader;
-import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Catalog;
+import io.quorate.tables.wire.EventDeletion;
+import io.quorate.tables.wire.EventKey;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.tables.wire.Reserved.RawRow;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -135,8 +138,7 @@ final class Delivery<E extends Record> {
         boolean deleted = accepted.isEmpty() || delete(read.shard(), accepted, sweep);
         Optional<Bytes> next = page.next();
         sweep.leftSome |= deleted && next.filter(accepted::contains).isPresent();
-        sweep.after = next.map(
-                last -> TupleWriter.endOf(new TupleWriter().string(keyOf(last)).toBytes()));
+        sweep.after = next.map(last -> EventKey.decode(last).endOfTurn());
         if (next.isEmpty()) {
             sweep.complete |= !sweep.leftSome;
             sweep.leftSome = false;
@@ -191,8 +193,8 @@ final class Delivery<E extends Record> {
     }
 
     private Event<E> event(RawRow row) {
-        TupleReader id = new TupleReader(row.key());
-        return new Event<>(id.string(), id.integer(), (int) id.integer(), decoder.apply(row.row()));
+        EventKey id = EventKey.decode(row.key());
+        return new Event<>(id.key(), id.revision(), id.position(), decoder.apply(row.row()));
     }
 
     private static String keyOf(Bytes eventKey) {
@@ -206,14 +208,13 @@ final class Delivery<E extends Record> {
         }
     }
 
-    /** Deletes events, in several commands if one would exceed the node's limit. Returns false if that has failed. */
+    /** Deletes events. Returns false if that has failed. */
     private boolean delete(ShardClient shard, List<Bytes> keys, Sweep sweep) {
         try {
-            AppendOutcome outcome = shard.appendAndWait(new Reserved.Acknowledge(outbox.name(), keys).encode());
-            if (isRejected(outcome, RejectReason.TOO_LARGE) && keys.size() > 1) {
-                return delete(shard, keys.subList(0, keys.size() / 2), sweep)
-                        && delete(shard, keys.subList(keys.size() / 2, keys.size()), sweep);
-            } else if (isRejected(outcome, RejectReason.STANDBY) && !sweep.handingOver) {
+            AppendOutcome outcome = TableService.await(new EventDeletion(
+                            outbox.name(), command -> CompletableFuture.completedFuture(shard.appendAndWait(command)))
+                    .delete(keys));
+            if (isRejected(outcome, RejectReason.STANDBY) && !sweep.handingOver) {
                 // It may be being split. The next round then waits for its halves, and gets these events again.
                 sweep.handingOver = true;
                 sweep.leftSome = true;

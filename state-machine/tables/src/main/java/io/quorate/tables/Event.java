@@ -1,5 +1,6 @@
 package io.quorate.tables;
 
+import io.quorate.tables.wire.EventKey;
 import io.quorate.topology.api.Stable;
 
 /**
@@ -16,6 +17,6 @@ import io.quorate.topology.api.Stable;
 public record Event<E>(String key, long revision, int position, E value) {
     /** Returns {@code KEY/REVISION/POSITION}, which is the same in each delivery, and which no other event of the route has. */
     public String id() {
-        return key + "/" + revision + "/" + position;
+        return new EventKey(key, revision, position).id();
     }
 }

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  */
 public final class TableService {
     private static final Backoff WAIT_MILLIS = new Backoff(250, 4000);
-    private static final TupleCodec<Reserved.Description> DESCRIPTIONS =
+    static final TupleCodec<Reserved.Description> DESCRIPTIONS =
             Codecs.NEWEST.lenient().of(Reserved.Description.class);
 
     private final List<Supplier<CompletableFuture<ShardClient>>> shards;
@@ -97,9 +97,16 @@ public final class TableService {
 
     private static <T> CompletableFuture<T> ask(
             ShardClient shard, Bytes query, TupleCodec<T> answers, ReadPreference preference) {
-        return ifRejected(
+        return ofTables(
+                shard,
                 shard.query(query, ReadConsistency.EVENTUAL, preference)
-                        .thenApply(answer -> answers.decode(answer.value())),
+                        .thenApply(answer -> answers.decode(answer.value())));
+    }
+
+    /** Continues a query that every table application answers. */
+    static <T> CompletableFuture<T> ofTables(ShardClient shard, CompletableFuture<T> answer) {
+        return ifRejected(
+                answer,
                 rejection -> CompletableFuture.failedFuture(new CallException(
                         Reason.NO_TABLES,
                         "the application of shard " + shard.id()

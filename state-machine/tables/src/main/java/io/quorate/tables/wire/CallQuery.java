@@ -62,7 +62,12 @@ public record CallQuery(Question question) {
     public record Invalid(String reason, Optional<String> code) implements Preparation {}
 
     /** The requests that clients may send at the shard's version, by name. */
-    public record Service(String name, int version, List<Operation> operations, List<Catalog.TableInfo> tables) {}
+    public record Service(
+            String name,
+            int version,
+            List<Operation> operations,
+            List<Catalog.TableInfo> tables,
+            List<Catalog.OutboxInfo> outboxes) {}
 
     /** One request. */
     public record Operation(String name, Kind kind, Shape request, Shape result) {}
