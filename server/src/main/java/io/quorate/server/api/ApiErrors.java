@@ -73,8 +73,8 @@ final class ApiErrors {
     private static HttpProblem of(CallException failure) {
         String message = failure.getMessage();
         return switch (failure.reason()) {
-            case BAD_REQUEST, QUERY_FAILED ->
-                new HttpProblem(400, failure.code().orElse("INVALID"), message);
+            case BAD_REQUEST -> new HttpProblem(400, failure.code().orElse("INVALID"), message);
+            case QUERY_FAILED -> new HttpProblem(500, "QUERY_FAILED", message);
             case UNKNOWN_REQUEST -> new HttpProblem(404, UNKNOWN_REQUEST, message);
             case REFUSED -> new HttpProblem(409, failure.code().orElse("REFUSED"), message);
             case NO_TABLES -> new HttpProblem(409, "WRONG_APPLICATION", message);

@@ -1,9 +1,12 @@
 package io.quorate.server.api;
 
+import io.quorate.tables.codec.Labels;
 import io.quorate.tables.codec.Shape;
-import io.quorate.tables.wire.Catalog;
+import io.quorate.tables.wire.CallQuery;
+import io.swagger.v3.oas.models.Components;
 import io.swagger.v3.oas.models.media.Schema;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,21 +15,34 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * Describes the JSON of calls as the schemas of OpenAPI 3.1, in the forms that code generators take. A shape has no class names, so a record
- * is named after its table, or else after the place where it is used. Not thread-safe.
+ * Describes the JSON of calls as the schemas of OpenAPI 3.1, in the forms that code generators take. A row is named after its table, and
+ * another record after its class. If that is generic, or its name is taken, it is named after the place where it is used. Not thread-safe.
  */
 @SuppressWarnings({"rawtypes", "unchecked"}) // The methods of swagger-models take and return a raw Schema.
 final class JsonSchemas {
+    /** Generated code would take a class with one of these names for its language's own. */
+    private static final Set<String> BUILT_IN =
+            Set.of("Array", "Date", "DateTime", "File", "List", "Map", "Number", "Object", "Set", "String", "UUID");
+
+    private record Named(String name, Shape shape) {}
+
     private final Map<String, Schema> components = new TreeMap<>();
     private final Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     private final Map<Shape, String> tables = new HashMap<>();
-    private final Map<Shape, Schema> rows = new HashMap<>();
+    private final Map<Named, Schema> named = new HashMap<>();
+    private Labels labels = Labels.NONE;
 
     /** @param reserved the names of the document's other schemas */
-    JsonSchemas(List<Catalog.TableInfo> tables, Set<String> reserved) {
-        tables.forEach(table -> this.tables.putIfAbsent(table.row(), table.name()));
+    JsonSchemas(CallQuery.Service service, Set<String> reserved) {
+        service.tables().forEach(table -> tables.putIfAbsent(table.row(), table.name()));
+        for (CallQuery.Operation operation : service.operations()) {
+            labels = labels.and(operation.request(), operation.requestLabels())
+                    .and(operation.result(), operation.resultLabels());
+        }
+        taken.addAll(BUILT_IN);
         taken.addAll(reserved);
     }
 
@@ -86,38 +102,71 @@ final class JsonSchemas {
         } else if (shape instanceof Shape.MapOf map) {
             return map(name, map, input);
         } else if (shape instanceof Shape.RecordOf record) {
-            return tables.containsKey(record) ? row(record) : component(name, record(name, record, input));
+            return shared(name, record, record(name(name, record), record, input));
         } else if (shape instanceof Shape.OneOf oneOf) {
             // Generators make better classes of this than of oneOf.
-            return component(
-                    name, object(name, oneOf.cases(), input).minProperties(1).maxProperties(1));
+            Schema cases = object(name(name, oneOf), oneOf.cases(), input);
+            return shared(name, oneOf, cases.minProperties(1).maxProperties(1));
         }
         throw new AssertionError("unhandled: " + shape);
     }
 
-    /** Requests and results share one schema for a row. */
-    private Schema row(Shape.RecordOf record) {
-        if (!rows.containsKey(record)) {
-            String name = tables.get(record) + "Row";
-            Schema reference = component(name, record(name, record, false));
-            rows.put(record, reference);
-        }
-        return rows.get(record);
+    /** Returns the name that all uses of a record share, or empty if it has none. */
+    private String ownName(Shape shape) {
+        String name = labels.name(shape);
+        return name.isEmpty() && tables.containsKey(shape) ? tables.get(shape) + "Row" : name;
     }
 
+    private String name(String place, Shape shape) {
+        String own = ownName(shape);
+        return own.isEmpty() || taken.contains(own) ? place : own;
+    }
+
+    /** All uses of a class share one schema. It requires what any of them does, and is open if one is in a result. */
+    private Schema shared(String place, Shape shape, Schema schema) {
+        Named key = new Named(ownName(shape), shape);
+        Schema reference = key.name().isEmpty() ? null : named.get(key);
+        if (reference == null) {
+            reference = component(name(place, shape), schema);
+            named.put(key, reference);
+            return reference;
+        }
+        Schema first = components.get(reference.get$ref().substring(Components.COMPONENTS_SCHEMAS_REF.length()));
+        List<String> required = new ArrayList<>();
+        Stream.of(first, schema)
+                .filter(use -> use.getRequired() != null)
+                .forEach(use -> required.addAll(use.getRequired()));
+        first.setRequired(required.stream().distinct().toList());
+        if (schema.getAdditionalProperties() == null) {
+            first.setAdditionalProperties(null);
+        }
+        return reference;
+    }
+
+    /** A request may leave out its collections and each added field. */
     private Schema record(String name, Shape.RecordOf record, boolean input) {
-        List<String> required = record.fields().stream()
-                .filter(field -> field.shape() instanceof Shape.Scalar
-                        || field.shape().zero().isEmpty())
-                .map(Shape.Field::name)
-                .toList();
+        List<String> required = new ArrayList<>();
+        for (int i = 0; i < record.fields().size(); i++) {
+            Shape shape = record.fields().get(i).shape();
+            boolean omittable = labels.addedIn(record, i) > 0
+                    || !(shape instanceof Shape.Scalar) && shape.zero().isPresent();
+            if (input ? !omittable : isRequired(shape)) {
+                required.add(record.fields().get(i).name());
+            }
+        }
         return object(name, record.fields(), input).required(required.isEmpty() ? null : required);
     }
 
+    /** Whether a field of a result is marked as required. Generated clients throw if such a field is null. */
+    static boolean isRequired(Shape shape) {
+        return !(shape instanceof Shape.OptionalOf);
+    }
+
+    /** An object is open by default. With an explicit {@code additionalProperties: true}, many generators would make a map of it. */
     private Schema object(String name, List<Shape.Field> fields, boolean input) {
-        Schema object = type("object").properties(new LinkedHashMap<>());
-        fields.forEach(field -> object.addProperty(field.name(), of(name + " " + field.name(), field.shape(), input)));
-        return input ? object.additionalProperties(false) : object;
+        Map<String, Schema> properties = new LinkedHashMap<>();
+        fields.forEach(field -> properties.put(field.name(), of(name + " " + field.name(), field.shape(), input)));
+        return type("object").properties(properties).additionalProperties(input ? Boolean.FALSE : null);
     }
 
     private Schema map(String name, Shape.MapOf map, boolean input) {

@@ -66,7 +66,7 @@ final class ServiceDocument {
 
     /** @param name of the shard or the route */
     static JsonNode of(ShardId name, CallQuery.Service service) {
-        JsonSchemas schemas = new JsonSchemas(service.tables(), Set.of(PROBLEM));
+        JsonSchemas schemas = new JsonSchemas(service, Set.of(PROBLEM));
         Paths paths = new Paths();
         for (CallQuery.Operation request : service.operations()) {
             paths.addPathItem(
@@ -132,7 +132,10 @@ final class ServiceDocument {
             properties.put(
                     "missing", missing.description("Replicas and synchronous standbys that were waited for in vain."));
         }
-        return JsonSchemas.type("object").properties(properties).required(List.copyOf(properties.keySet()));
+        List<String> required = properties.keySet().stream()
+                .filter(name -> !name.equals("result") || JsonSchemas.isRequired(request.result()))
+                .toList();
+        return JsonSchemas.type("object").properties(properties).required(required.isEmpty() ? null : required);
     }
 
     private static Content json(Schema schema) {

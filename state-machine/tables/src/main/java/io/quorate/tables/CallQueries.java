@@ -1,6 +1,7 @@
 package io.quorate.tables;
 
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.codec.Labels;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.rows.CallJson;
 import io.quorate.tables.wire.CallQuery;
@@ -12,10 +13,12 @@ import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.wal.log.Bytes;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -33,7 +36,7 @@ final class CallQueries {
     static Bytes answer(Schema schema, Layout layout, Bytes query) {
         CallQuery.Question question = CallQuery.decode(query).question();
         if (question instanceof CallQuery.Prepare prepare) {
-            return Answers.PREPARATION.encode(prepare(schema, prepare));
+            return Answers.PREPARATION.encode(prepare(schema, layout, prepare));
         } else if (question instanceof CallQuery.Merge merge) {
             return merge(schema.forClients().query(merge.name()), merge);
         } else if (question instanceof CallQuery.Describe) {
@@ -47,7 +50,7 @@ final class CallQueries {
         throw new AssertionError("unhandled: " + question);
     }
 
-    private static Preparation prepare(Schema schema, CallQuery.Prepare call) {
+    private static Preparation prepare(Schema schema, Layout layout, CallQuery.Prepare call) {
         Optional<Handler<?, ?>> found = find(schema.newest(), call.name());
         if (found.isEmpty()) {
             return new CallQuery.Unknown(schema.name() + " has no request " + CodecException.quote(call.name())
@@ -69,7 +72,9 @@ final class CallQueries {
                     bytes,
                     ShapedQuery.shapesOf(shapes.request(), shapes.result()).encode(),
                     kind == Kind.QUERY_ALL ? List.of() : schema.routingKeys(RoutingKeys.ofRequest(bytes), request),
-                    schema.version());
+                    schema.version(),
+                    layout.version(),
+                    schema.version() == 1 ? List.of() : handler.results().labels(handler.since(), any -> true));
         } catch (RuntimeException e) { // rowKeys() may throw anything.
             return invalid(handler.name(), e);
         }
@@ -77,16 +82,21 @@ final class CallQueries {
 
     /** Takes the JSON of any version, so that a field which a later one adds breaks no caller. A failure is that of the newest. */
     private static Bytes fields(Schema schema, CallQuery.Prepare call) {
-        List<Shape> shapes = IntStream.iterate(schema.version(), version -> version >= 1, version -> version - 1)
+        List<Handler<?, ?>> versions = IntStream.iterate(
+                        schema.version(), version -> version >= 1, version -> version - 1)
                 .mapToObj(version -> find(schema.layout(version), call.name()))
-                .flatMap(Optional::stream)
-                .map(handler -> handler.info().request())
-                .distinct()
+                .<Handler<?, ?>>flatMap(Optional::stream)
                 .toList();
         Optional<CodecException> failure = Optional.empty();
-        for (Shape shape : shapes) {
+        Set<Shape> tried = new HashSet<>();
+        for (Handler<?, ?> handler : versions) {
+            Shape shape = handler.requests().shape();
+            if (!tried.add(shape)) {
+                continue;
+            }
             try {
-                return CallJson.request(shape, call.json());
+                Labels labels = Labels.of(shape, handler.requests().labels(handler.since(), any -> true));
+                return CallJson.request(shape, labels, call.json());
             } catch (CodecException e) {
                 failure = failure.or(() -> Optional.of(e));
             }
@@ -134,7 +144,9 @@ final class CallQueries {
                         handler.name(),
                         CALLABLE.get(handler.kind()),
                         handler.info().request(),
-                        handler.info().result()))
+                        handler.info().result(),
+                        handler.requests().labels(handler.since(), layout::isRow),
+                        handler.results().labels(handler.since(), layout::isRow)))
                 .toList();
     }
 

@@ -57,6 +57,28 @@ class JsonCallsTest {
             .added(Tag.class, "weight")
             .build();
 
+    sealed interface Way {}
+
+    record Post() implements Way {}
+
+    record Van() implements Way {}
+
+    record Line(Bytes key, Way way, int count) {}
+
+    sealed interface CartCall<R> extends Request<R> {}
+
+    record Save(String owner, List<Line> lines, String coupon, Optional<String> note, boolean express)
+            implements CartCall<Save> {}
+
+    private static final Schema CARTS = Schema.builder("carts", CartCall.class)
+            .command(Save.class, (it, state) -> it)
+            .version(2)
+            .added(Save.class, "coupon", "note")
+            .version(3)
+            .added(Save.class, "express")
+            .added(Line.class, "count")
+            .build();
+
     private static ShardClient client(ShardDriver shard) {
         return shard.route().atAll(List.of(Bytes.EMPTY));
     }
@@ -158,6 +180,45 @@ class JsonCallsTest {
                 assertThat(call.result((AppendOutcome.Committed) repeat)).contains("\"" + first + "\"");
             }
             assertFails(Reason.BAD_REQUEST, "field tags", () -> prepare(shard, "Tag", "{'item':'a','tags':['x','x']}"));
+        }
+    }
+
+    @Test
+    void eachAddedFieldMayBeLeftOutOrNull() {
+        try (ShardDriver shard = ShardDriver.of(() -> new TableApplication(CARTS), 3)) {
+            String empty = "{'owner':'a','lines':[],'coupon':'','express':%s}";
+
+            assertThat(call(shard, "Save", "{'owner':'a','express':true}")).isEqualTo(empty.formatted(true));
+            assertThat(call(shard, "Save", "{'owner':'a','lines':null,'coupon':null,'note':null,'express':null}"))
+                    .isEqualTo(empty.formatted(false));
+            assertThat(call(
+                            shard,
+                            "Save",
+                            "{'owner':'a','note':'n','lines':[{'key':null,'way':{'Post':null,'Van':{}}}]}"))
+                    .isEqualTo(
+                            "{'owner':'a','lines':[{'key':'','way':{'Van':{}},'count':0}],'coupon':'','note':'n','express':false}");
+            assertFails(Reason.BAD_REQUEST, "field owner: it is missing", () -> prepare(shard, "Save", "{'note':'n'}"));
+            for (String way : List.of("{'Post':{},'Van':{}}", "{'Post':null}")) {
+                assertFails(
+                        Reason.BAD_REQUEST,
+                        "an object with one field",
+                        () -> prepare(shard, "Save", "{'owner':'a','lines':[{'key':'','way':" + way + "}]}"));
+            }
+        }
+    }
+
+    @Test
+    void aResultHasTheFieldsOfTheShardsVersionAndLosesNoValueOfALaterOne() {
+        try (ShardDriver shard = ShardDriver.of(() -> new TableApplication(CARTS), 1)) {
+            String request = "{'owner':'a','lines':[{'key':'','way':{'Van':{}}}]}";
+            assertThat(call(shard, "Save", request)).isEqualTo(request);
+            JsonCall early = prepare(shard, "Save", "{'owner':'a','coupon':'c'}");
+
+            shard.upgrade(2);
+
+            assertThat(call(shard, "Save", "{'owner':'a'}")).isEqualTo("{'owner':'a','lines':[],'coupon':''}");
+            assertThat(early.result((AppendOutcome.Committed) append(early, client(shard))))
+                    .contains("{\"owner\":\"a\",\"lines\":[],\"coupon\":\"c\"}");
         }
     }
 

@@ -75,7 +75,8 @@ public final class Failures {
                     switch (call.reason()) {
                         case UNKNOWN_REQUEST -> ExitCode.NOT_FOUND;
                         case BAD_REQUEST, NO_TABLES -> ExitCode.USAGE;
-                        case REFUSED, QUERY_FAILED, OLD_RELEASE -> ExitCode.REFUSED;
+                        case REFUSED, OLD_RELEASE -> ExitCode.REFUSED;
+                        case QUERY_FAILED -> ExitCode.FAILED;
                         case UNREADABLE_RESULT -> ExitCode.PARTLY;
                     };
             return Optional.of(

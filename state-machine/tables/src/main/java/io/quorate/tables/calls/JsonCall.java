@@ -5,6 +5,7 @@ import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.tables.calls.CallException.Reason;
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.codec.Labels;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.rows.CallJson;
@@ -114,7 +115,10 @@ public final class JsonCall {
     public Optional<String> json(Bytes result) {
         try {
             Shape shape = ShapedQuery.resultIn(Shape.decode(prepared.shapes()));
-            return shape == Shape.Scalar.VOID ? Optional.empty() : Optional.of(CallJson.value(shape, result));
+            Labels labels = Labels.of(shape, prepared.resultLabels());
+            return shape == Shape.Scalar.VOID
+                    ? Optional.empty()
+                    : Optional.of(CallJson.value(shape, labels, prepared.shardVersion(), result));
         } catch (CodecException e) {
             throw new CallException(
                     Reason.UNREADABLE_RESULT,

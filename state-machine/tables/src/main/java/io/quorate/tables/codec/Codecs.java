@@ -53,18 +53,23 @@ public final class Codecs {
     }
 
     public <T> TupleCodec<T> of(Class<T> type) {
-        return new TupleCodec<>(builder(mode).build(JavaType.of(type)));
+        return codec(type, mode);
     }
 
     /** The codec of a type that may be generic, such as one from {@link #typeArgument}. */
     public TupleCodec<Object> of(Type type) {
-        return new TupleCodec<>(builder(mode).build(JavaType.of(type)));
+        return codec(type, mode);
     }
 
     /** The codec of a record whose bytes sort like its fields. It has no doubles, decimals, collections or sealed types. */
     public <K> TupleCodec<K> key(Class<K> type) {
         projection(type, type);
-        return new TupleCodec<>(builder(Mode.KEY).build(JavaType.of(type)));
+        return codec(type, Mode.KEY);
+    }
+
+    private <T> TupleCodec<T> codec(Type type, Mode recordMode) {
+        ElementBuilder builder = builder(recordMode);
+        return new TupleCodec<>(builder.build(JavaType.of(type)), builder.sources);
     }
 
     /** Takes from a row the fields that have the names and the types of the key record's components. */

@@ -27,6 +27,7 @@ import java.util.Collection;
 import java.util.Currency;
 import java.util.Date;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -69,6 +70,12 @@ final class ElementBuilder {
             Map.entry(Period.class, Scalar.PERIOD),
             Map.entry(URI.class, Scalar.URI),
             Map.entry(Locale.class, Scalar.LOCALE));
+
+    /** The class of a record or a sealed interface, and the version that has added each field, or 0. */
+    record Source(Class<?> type, List<Integer> versions) {}
+
+    /** Has each record and sealed interface that was built, by the instance of its shape. */
+    final Map<Shape, Source> sources = new IdentityHashMap<>();
 
     private final ToIntBiFunction<Class<?>, String> since;
     private final int version;
@@ -205,7 +212,9 @@ final class ElementBuilder {
                 known.add(new Shape.Field(component.getName(), element.shape));
             }
         }
-        return new RecordElement(type.raw(), new Shape.RecordOf(known), components, mode, versions);
+        Shape.RecordOf shape = new Shape.RecordOf(known);
+        sources.put(shape, new Source(type.raw(), versions));
+        return new RecordElement(type.raw(), shape, components, mode, versions);
     }
 
     private Element sealedOf(JavaType sealed, int depth) {
@@ -225,7 +234,9 @@ final class ElementBuilder {
                         member.raw().isEnum() ? Elements.enumCase(enumOf(member.raw())) : recordOf(member, depth));
             }
         }
-        return new SealedElement(cases);
+        Element element = new SealedElement(cases);
+        sources.put(element.shape, new Source(type, List.of()));
+        return element;
     }
 
     private static IllegalArgumentException cannotStore(String where, String reason) {

@@ -1,6 +1,7 @@
 package io.quorate.tables.rows;
 
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.codec.Labels;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
@@ -16,9 +17,9 @@ public final class CallJson {
     private CallJson() {}
 
     /** Returns the tuple of a request's fields. The JSON may have several lines, and no text stands for an empty object. */
-    public static Bytes request(Shape shape, Bytes json) {
+    public static Bytes request(Shape shape, Labels labels, Bytes json) {
         TupleWriter out = new TupleWriter();
-        JsonToTuple.request((Shape.RecordOf) shape, text(json)).forEach(out::raw);
+        JsonToTuple.request((Shape.RecordOf) shape, labels, text(json)).forEach(out::raw);
         return out.toBytes();
     }
 
@@ -46,6 +47,15 @@ public final class CallJson {
     /** Does the same, and skips the fields that a newer build has appended to its records. */
     public static String value(Shape shape, Bytes tuple) {
         return TupleToJson.whole(shape, tuple, TupleToJson.Form.LENIENT_CALL);
+    }
+
+    /**
+     * Does the same as a shard of one version describes the value. It leaves out the fields of later versions, unless they have a value because
+     * another shard is ahead. It also leaves out an added field that is an empty optional: a generated client keeps the fields that it does not
+     * know, and cannot send a null among them back.
+     */
+    public static String value(Shape shape, Labels labels, int version, Bytes tuple) {
+        return TupleToJson.whole(shape, tuple, TupleToJson.Form.LENIENT_CALL, labels, version);
     }
 
     private static String text(Bytes json) {

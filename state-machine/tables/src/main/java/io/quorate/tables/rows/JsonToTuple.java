@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.codec.Labels;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.Shape.Field;
 import io.quorate.tables.codec.Shape.Scalar;
@@ -54,6 +55,8 @@ final class JsonToTuple {
     /** Whether each record ends with the last field that the JSON gives, even if that is zero. */
     private boolean asGiven;
 
+    private Labels labels = Labels.NONE;
+
     private JsonToTuple(JsonParser json) {
         this.json = json;
     }
@@ -63,12 +66,15 @@ final class JsonToTuple {
         return parse(line, true, converter -> converter.fields(shape));
     }
 
-    /** The same for a request, which may have several lines. */
-    static List<Bytes> request(Shape.RecordOf shape, String text) {
-        return parse(text, false, converter -> converter.fields(shape));
+    /** The same for a request, which may have several lines, and may leave out each added field. */
+    static List<Bytes> request(Shape.RecordOf shape, Labels labels, String text) {
+        return parse(text, false, converter -> {
+            converter.labels = labels;
+            return converter.fields(shape);
+        });
     }
 
-    /** The same, but each record ends with the last field that the JSON gives. */
+    /** The same for a request that a replica has accepted, but each record ends with the last field that the JSON gives. */
     static List<Bytes> requestAsGiven(Shape.RecordOf shape, String text) {
         return parse(text, false, converter -> {
             converter.asGiven = true;
@@ -130,13 +136,17 @@ final class JsonToTuple {
     private List<Bytes> fields(Shape.RecordOf record) throws IOException {
         expect(JsonToken.START_OBJECT, "an object");
         Bytes[] elements = new Bytes[record.fields().size()];
+        boolean[] seen = new boolean[elements.length];
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             int index = indexOf(record.fields(), json.currentName(), "field");
             Field field = record.fields().get(index);
-            if (elements[index] != null) {
+            if (seen[index]) {
                 throw new CodecException("it is given twice").in(field.name());
             }
-            json.nextToken();
+            seen[index] = true;
+            if (json.nextToken() == JsonToken.VALUE_NULL && !takesNull(field.shape()) && mayOmit(record, index)) {
+                continue;
+            }
             try {
                 elements[index] = element(field.shape());
             } catch (CodecException e) {
@@ -146,7 +156,7 @@ final class JsonToTuple {
         int given = 0;
         for (int i = 0; i < elements.length; i++) {
             if (elements[i] == null) {
-                elements[i] = omitted(record.fields().get(i));
+                elements[i] = omitted(record, i);
             } else {
                 given = i + 1;
             }
@@ -170,16 +180,33 @@ final class JsonToTuple {
                 : shape.zero().isPresent() && element.equals(TupleToJson.zero(shape));
     }
 
-    /** A missing number or string is refused, because a zero in its place would go unnoticed. */
-    private Bytes omitted(Field field) {
-        if (field.shape() instanceof Scalar || field.shape().zero().isEmpty()) {
+    /** A missing number or string is refused unless it was added, because a zero in its place would go unnoticed. */
+    private boolean mayOmit(Shape.RecordOf record, int index) {
+        Shape shape = record.fields().get(index).shape();
+        return shape.zero().isPresent() && (!(shape instanceof Scalar) || asGiven || labels.addedIn(record, index) > 0);
+    }
+
+    /** Go and C# write null for a collection or bytes that were never set. */
+    private static boolean takesNull(Shape shape) {
+        return shape instanceof Scalar ? shape == Scalar.BYTES : shape.zero().isPresent();
+    }
+
+    private Bytes omitted(Shape.RecordOf record, int index) {
+        Field field = record.fields().get(index);
+        if (!mayOmit(record, index)) {
             throw new CodecException("it is missing").in(field.name());
         }
         int start = out.length();
-        return (field.shape() instanceof Shape.OptionalOf
-                        ? out.nil()
-                        : out.begin().end())
-                .cut(start);
+        zero(field.shape());
+        return out.cut(start);
+    }
+
+    private void zero(Shape shape) {
+        if (shape instanceof Shape.OptionalOf) {
+            out.nil(); // It has other bytes within a nested tuple.
+        } else {
+            out.raw(TupleToJson.zero(shape));
+        }
     }
 
     private Bytes element(Shape shape) throws IOException {
@@ -189,7 +216,9 @@ final class JsonToTuple {
     }
 
     private void value(Shape shape) throws IOException {
-        if (shape instanceof Scalar scalar) {
+        if (json.hasToken(JsonToken.VALUE_NULL) && takesNull(shape)) {
+            zero(shape);
+        } else if (shape instanceof Scalar scalar) {
             boolean number = json.currentToken() != null && json.currentToken().isNumeric() && NUMBERS.contains(scalar);
             boolean flag = json.currentToken() != null && json.currentToken().isBoolean() && scalar == Scalar.BOOLEAN;
             if (!number && !flag) {
@@ -200,11 +229,7 @@ final class JsonToTuple {
             expect(JsonToken.VALUE_STRING, "one of " + names.constants());
             text(out, shape, json.getText());
         } else if (shape instanceof Shape.OptionalOf optional) {
-            if (json.hasToken(JsonToken.VALUE_NULL)) {
-                out.nil();
-            } else {
-                value(optional.value());
-            }
+            value(optional.value());
         } else if (shape instanceof Shape.ListOf list) {
             array(list.element());
         } else if (shape instanceof Shape.SetOf set) {
@@ -261,16 +286,27 @@ final class JsonToTuple {
         out.end();
     }
 
+    /** A generated class has a field for each record, and some libraries write the unused ones as null. */
     private void oneOf(Shape.OneOf oneOf) throws IOException {
         String expected = "an object with one field, which names the record";
         expect(JsonToken.START_OBJECT, expected);
-        expectNext(JsonToken.FIELD_NAME, expected);
-        Shape.RecordOf record = caseOf(oneOf, json.currentName());
-        out.begin().string(json.currentName());
-        json.nextToken();
-        withoutTrailingZeros(record, fields(record)).forEach(out::raw);
-        out.end();
-        expectNext(JsonToken.END_OBJECT, expected);
+        boolean found = false;
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            Shape.RecordOf record = caseOf(oneOf, name);
+            if (json.nextToken() == JsonToken.VALUE_NULL) {
+                continue;
+            } else if (found) {
+                throw new CodecException("expected " + expected + ", but found " + CodecException.quote(name));
+            }
+            found = true;
+            out.begin().string(name);
+            withoutTrailingZeros(record, fields(record)).forEach(out::raw);
+            out.end();
+        }
+        if (!found) {
+            throw new CodecException("expected " + expected + ", but found none");
+        }
     }
 
     private static int indexOf(List<Field> members, String name, String kind) {

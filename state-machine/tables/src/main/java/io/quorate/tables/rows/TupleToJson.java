@@ -3,6 +3,7 @@ package io.quorate.tables.rows;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.codec.Labels;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.Shape.Scalar;
 import io.quorate.tables.codec.TupleReader;
@@ -30,8 +31,12 @@ final class TupleToJson {
 
     private final JsonGenerator json;
     private final Form form;
+    private final Labels labels;
+    private final int version;
 
-    private TupleToJson(JsonGenerator json, Form form) {
+    private TupleToJson(JsonGenerator json, Form form, Labels labels, int version) {
+        this.labels = labels;
+        this.version = version;
         this.json = json;
         this.form = form;
     }
@@ -43,9 +48,14 @@ final class TupleToJson {
 
     /** Writes a value that is a whole tuple, in which a record has no nested one. */
     static String whole(Shape shape, Bytes tuple, Form form) {
+        return whole(shape, tuple, form, Labels.NONE, 0);
+    }
+
+    /** Does the same, and leaves out added fields as {@link CallJson} describes. */
+    static String whole(Shape shape, Bytes tuple, Form form, Labels labels, int version) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = JSON.createGenerator(text)) {
-            new TupleToJson(json, form).flat(shape, new TupleReader(tuple));
+            new TupleToJson(json, form, labels, version).flat(shape, new TupleReader(tuple));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -70,9 +80,15 @@ final class TupleToJson {
     /** Reads to the end of the current tuple, and leaves it. */
     private void fields(Shape.RecordOf record, TupleReader in) throws IOException {
         json.writeStartObject();
-        for (Shape.Field field : record.fields()) {
-            json.writeFieldName(field.name());
+        for (int i = 0; i < record.fields().size(); i++) {
+            Shape.Field field = record.fields().get(i);
+            int added = labels.addedIn(record, i);
+            boolean optional = field.shape() instanceof Shape.OptionalOf;
             try {
+                if (added > 0 && (in.hasNext() ? optional && in.nil() : optional || added > version)) {
+                    continue;
+                }
+                json.writeFieldName(field.name());
                 value(field.shape(), in.hasNext() ? in : new TupleReader(zero(field.shape())));
             } catch (CodecException e) {
                 throw e.in(field.name());

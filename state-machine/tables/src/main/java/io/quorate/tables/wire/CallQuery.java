@@ -1,6 +1,7 @@
 package io.quorate.tables.wire;
 
 import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.Labels.Label;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
@@ -51,8 +52,17 @@ public record CallQuery(Question question) {
      * @param shapes the encoded {@link ShapedQuery#shapesOf}
      * @param routingKeys none for a query on all shards
      * @param version the newest that the build knows
+     * @param shardVersion the one at which the replica describes the request
+     * @param resultLabels none from a replica of 0.8
      */
-    public record Prepared(Kind kind, Bytes request, Bytes shapes, List<Bytes> routingKeys, int version)
+    public record Prepared(
+            Kind kind,
+            Bytes request,
+            Bytes shapes,
+            List<Bytes> routingKeys,
+            int version,
+            int shardVersion,
+            List<Label> resultLabels)
             implements Preparation {}
 
     /** The build has no such request, or no client may send it. */
@@ -69,8 +79,9 @@ public record CallQuery(Question question) {
             List<Catalog.TableInfo> tables,
             List<Catalog.OutboxInfo> outboxes) {}
 
-    /** One request. */
-    public record Operation(String name, Kind kind, Shape request, Shape result) {}
+    /** One request. A replica of 0.8 sends no labels. */
+    public record Operation(
+            String name, Kind kind, Shape request, Shape result, List<Label> requestLabels, List<Label> resultLabels) {}
 
     /** The codecs of the answers. They skip the fields of later releases. */
     public static final class Answers {
