@@ -71,7 +71,15 @@ class ShardRolesTest {
     static void start() throws IOException {
         credentials = TrialCredentials.make(directory.resolve("tls"), "n1,n2");
         Files.writeString(credentials.file("other.yaml"), credentials.policy());
-        credentials.setPolicy(credentials.policy().replace(", 'n2']", "]\n  shards: {n2: {'my-*': operator}}"));
+        credentials.setPolicy(credentials
+                .policy()
+                .replace(", 'n2']", "]\n  shards: {n2: {'my-*': operator}}\n" + LimitedCallers.PAYER));
+        CommandRun.run("certs issue " + credentials.directory() + " payer");
+        for (String token : List.of("web " + LimitedCallers.WEB, "worker --route market --outboxes payments")) {
+            Path file = credentials.file(token.split(" ")[0] + ".token");
+            credentials.setPolicy(credentials.policy()
+                    + CommandRun.run("certs token " + token + " --save " + file).out());
+        }
         for (String role : List.of("reader", "writer", "operator")) {
             credentials.setPolicy(credentials.policy()
                     + CommandRun.run("certs token my-" + role + " --only-shards my-* --role " + role + " --save "
@@ -81,7 +89,7 @@ class ShardRolesTest {
         String key = "shippingKey: "
                 + Files.writeString(
                         directory.resolve("key"), AccessToken.generate().sha256());
-        nodes = LocalCluster.daemons(directory);
+        nodes = LocalCluster.daemons(directory, name -> new Bazaar());
         http = "127.0.0.1:" + FreePorts.pick(1).get(0);
         node = nodes.start(1, credentials.settings("n1") + key + "\nhttp: " + http)
                 .node();
@@ -177,6 +185,25 @@ class ShardRolesTest {
                             .appendAndWait(KvCommand.put(KEY, KEY).encode()))
                     .isInstanceOf(Committed.class);
         }
+    }
+
+    @Test
+    void permissionsOpenOnlyTheListedRequestsAndFollowASplit() throws Exception {
+        for (String shard : List.of("market-1", "rival")) {
+            run("operator", 1, "shards create " + shard + " --replicas 1 --application bazaar");
+        }
+        Path file = Files.writeString(directory.resolve("market.yaml"), "routes: {market: {hash: [market-1]}}");
+        run("operator", 1, "topology apply " + file + " --yes");
+        try (LimitedCallers callers = new LimitedCallers(credentials, nodes.address(1), http)) {
+            callers.sendTheListedRequests("ann", 1);
+            callers.tryEachForbiddenWay();
+            run("operator", 1, "shards split market-1 --yes");
+            callers.sendTheListedRequests("bob", 2);
+            callers.tryEachForbiddenWay();
+            callers.mixListedAndForbiddenCommands();
+            callers.followAChangeOfTheFile();
+        }
+        assertThat(admitted("web", "rival")).isEmpty();
     }
 
     @Test

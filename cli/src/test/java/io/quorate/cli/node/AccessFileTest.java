@@ -8,13 +8,16 @@ import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.access.Caller;
+import io.quorate.statemachine.access.RoutePermissions;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,6 +105,56 @@ class AccessFileTest {
         assertThat(reports.role()).contains(AccessRole.READER);
         assertThat(reports.has(AccessRole.OPERATOR, new ShardId("shop"))).isTrue();
         assertThat(reports.has(AccessRole.OPERATOR, ShardId.METADATA)).isFalse();
+    }
+
+    @Test
+    void permissionsAreReadAsTheBuilderMakesThem() throws IOException {
+        String hash = "a".repeat(64);
+        Path file = write("""
+        certificates:
+          routes:
+            payer: {market: {commands: [Settle], outboxes: [payments]}}
+        tokens:
+          - {name: web, routes: {market: {queries: [Cart]}}, sha256: %s}
+        """.formatted(hash));
+
+        assertThat(AccessFile.read(file, Optional.empty()))
+                .isEqualTo(AccessPolicy.builder()
+                        .certificateOnRoutes(
+                                "payer",
+                                Map.of("market", new RoutePermissions(Set.of("Settle"), Set.of(), Set.of("payments"))))
+                        .tokenOnRoutes(
+                                "web", Map.of("market", new RoutePermissions(Set.of(), Set.of("Cart"), Set.of())), hash)
+                        .build());
+    }
+
+    @Test
+    void permissionsThatWouldNotDoWhatTheySayAreRefused() throws IOException {
+        Path file = write("""
+        certificates:
+          writer: [a]
+          routes:
+            a: {market: {commands: [Pay]}}
+            b: {meta: {queries: [Get]}}
+            c: {'shop-*': {queries: [Get]}}
+            d: {market: {commands: ['*']}}
+            e: {market: {command: [Pay]}}
+            f: {market: {commands: [Pay Ship]}}
+            g: {}
+        tokens:
+          - {name: h, role: reader, routes: {market: {commands: [Pay]}}, sha256: abc}
+        """);
+
+        assertThatThrownBy(() -> AccessFile.read(file, Optional.empty()))
+                .hasMessageContainingAll(
+                        "permissions on routes cannot restrict a role",
+                        "'meta' is open only",
+                        "'shop-*' is not the name of a route",
+                        "'*' is not the name of one command",
+                        "did you mean 'certificates.routes.e.market.commands'",
+                        "'Pay Ship' is not the name",
+                        "list at least one route",
+                        ":12: 'routes' cannot restrict 'role'");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.quorate.tables;
 
+import io.quorate.statemachine.access.NamedRequests;
+import io.quorate.statemachine.access.Permission;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.app.RequestObserver;
@@ -61,7 +63,7 @@ import java.util.random.RandomGenerator;
  * can run a relay. Only nodes and operators can deliver and settle messages.
  */
 @Stable
-public class TableApplication implements Application, Inspectable, MessageSender {
+public class TableApplication implements Application, Inspectable, MessageSender, NamedRequests {
     private static final Bytes ACKNOWLEDGE =
             new TupleWriter().raw(Reserved.MARK).string("Acknowledge").toBytes();
 
@@ -253,6 +255,24 @@ public class TableApplication implements Application, Inspectable, MessageSender
         return new MessageCourier(sender, network);
     }
 
+    @Internal
+    @Override
+    public final Optional<Permission> permissionOfCommand(Bytes command) {
+        return RequestPermissions.ofCommand(command);
+    }
+
+    @Internal
+    @Override
+    public final Optional<Permission> permissionOfQuery(Bytes query) {
+        return RequestPermissions.ofQuery(schema, query);
+    }
+
+    @Internal
+    @Override
+    public final Bytes queryForLimitedCaller(Bytes query) {
+        return RequestPermissions.forLimitedCaller(query);
+    }
+
     /** Lets a node read the pending messages. */
     @Internal
     @Override
@@ -341,6 +361,8 @@ public class TableApplication implements Application, Inspectable, MessageSender
         Layout layout = stored.orElseGet(() -> schema.layout(schema.oldestVersion()));
         if (query.startsWith(CallQuery.START)) {
             return CallQueries.answer(schema, layout, query);
+        } else if (query.equals(RequestPermissions.CATALOG)) {
+            return RequestPermissions.catalog(layout);
         } else if (query.startsWith(Messages.START)) {
             return MessageRequests.query(
                     layout.catalog(), Messages.decode(query).orElseThrow(), view);

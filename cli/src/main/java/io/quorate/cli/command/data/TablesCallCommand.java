@@ -25,6 +25,8 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.RejectReason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -117,6 +119,24 @@ final class TablesCallCommand extends TablesCommand.OnService {
             return Bytes.wrap(SmallFile.bytes(in));
         } catch (IOException e) {
             throw new CommandFailure(ExitCode.USAGE, "--input " + input + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    /** A caller with permissions in place of a role may not look the shard up, so that only serves to explain a failure. */
+    @Override
+    ExitCode checkAndRun(QuorateClient client, Optional<Router> route, ShardId shard) {
+        try {
+            return run(client, route, shard);
+        } catch (CallException e) {
+            if (e.reason() == CallException.Reason.NO_TABLES) {
+                check(shard);
+            }
+            throw e;
+        } catch (ReadUnavailableException e) {
+            if (e.reason() == RejectReason.UNKNOWN_SHARD && route.isEmpty()) {
+                check(shard);
+            }
+            throw e;
         }
     }
 

@@ -76,9 +76,18 @@ public final class TablesCommand extends CommandGroup {
             try (QuorateClient client = cluster().clientOf(cluster().servers())) {
                 Optional<Router> route = route(client);
                 ShardId shard = route.map(router -> router.shards().get(0)).orElse(name);
-                ShardKinds.requireCustom(cluster().find(output()::progress, shard));
-                return run(client, route, shard).status();
+                return checkAndRun(client, route, shard).status();
             }
+        }
+
+        ExitCode checkAndRun(QuorateClient client, Optional<Router> route, ShardId shard) throws IOException {
+            check(shard);
+            return run(client, route, shard);
+        }
+
+        /** Refuses an unknown shard, and one of a built-in application. */
+        final void check(ShardId shard) {
+            ShardKinds.requireCustom(cluster().find(output()::progress, shard));
         }
 
         private Optional<Router> route(QuorateClient client) {

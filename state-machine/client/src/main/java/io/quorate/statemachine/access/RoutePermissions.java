@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  */
 @Stable
 public record RoutePermissions(Set<String> commands, Set<String> queries, Set<String> outboxes) {
-    private static final Pattern NAME = Pattern.compile("[\\p{javaJavaIdentifierPart}.-&&[^\\p{C}]]+");
+    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{M}\\p{N}_$-]+");
 
     /** @throws IllegalArgumentException if all sets are empty, or no request can have one of the names */
     public RoutePermissions {

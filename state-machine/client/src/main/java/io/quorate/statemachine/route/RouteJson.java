@@ -33,11 +33,18 @@ public final class RouteJson {
 
     /** Returns whether a query of the metadata reads one route and nothing else. */
     public static boolean isLookup(Bytes query) {
+        return lookedUp(query).isPresent();
+    }
+
+    /** Returns the name of the route that such a query reads. */
+    public static Optional<String> lookedUp(Bytes query) {
         try {
             return KvQuery.decode(query) instanceof KvQuery.Get get
-                    && get.key().utf8().startsWith(PREFIX);
+                            && get.key().utf8().startsWith(PREFIX)
+                    ? Optional.of(get.key().utf8().substring(PREFIX.length()))
+                    : Optional.empty();
         } catch (CorruptFormatException malformed) {
-            return false;
+            return Optional.empty();
         }
     }
 

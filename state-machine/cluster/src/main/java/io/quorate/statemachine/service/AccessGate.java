@@ -105,7 +105,10 @@ public final class AccessGate implements ServerInterceptor {
             if (refused) {
                 return false;
             }
-            if (checksShards && access.caller().hasOnAnyShard(needed)) {
+            boolean ofClient =
+                    QuorateMethods.CLIENT_SERVICE.equals(getMethodDescriptor().getServiceName());
+            if (checksShards && access.caller().hasOnAnyShard(needed)
+                    || ofClient && access.caller().isLimited()) {
                 return true;
             }
             Optional<String> refusal =

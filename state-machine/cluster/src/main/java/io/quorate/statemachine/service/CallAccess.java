@@ -8,6 +8,7 @@ import io.quorate.topology.ShardId;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -70,6 +71,14 @@ final class CallAccess {
             decision = current;
         }
         return current.caller();
+    }
+
+    /** Returns the check for a group of requests, if the caller has permissions in place of a role. */
+    Optional<LimitedRequests> limits(ShardId shard, ShardLocator locator, Consumer<Answer> answers) {
+        Caller caller = caller();
+        return caller.isLimited()
+                ? Optional.of(new LimitedRequests(control, caller, locator, shard, answers))
+                : Optional.empty();
     }
 
     /** Returns the refusal, which has been audited, if the caller lacks the role. The two texts are joined only then. */

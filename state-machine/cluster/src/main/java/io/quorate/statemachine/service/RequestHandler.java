@@ -145,7 +145,16 @@ final class RequestHandler {
                         .isPresent();
     }
 
+    private Optional<LimitedRequests> limitsOn(ShardId shard) {
+        return access.isEmpty() ? Optional.empty() : access.get().limits(shard, served.locator(), answers);
+    }
+
     private void handleLocate(Locate locate) {
+        Optional<LimitedRequests> limits = limitsOn(locate.shard());
+        if (limits.isPresent()) {
+            limits.get().locate(locate.id(), () -> answerLocate(locate));
+            return;
+        }
         Optional<String> denial = mayReadRoutes(locate.shard())
                 ? Optional.empty()
                 : denial(AccessRole.READER, "locating shard", locate.shard());
@@ -153,6 +162,11 @@ final class RequestHandler {
             refuse(locate.id(), 0, RejectReason.PERMISSION_DENIED, denial.get());
             return;
         }
+        answerLocate(locate);
+    }
+
+    /** Any thread may call this. */
+    private void answerLocate(Locate locate) {
         if (wrongCluster.isPresent()) {
             refuse(locate.id(), 0, RejectReason.WRONG_IDENTITY, wrongCluster.get());
             return;
@@ -249,7 +263,16 @@ final class RequestHandler {
     }
 
     private void handleAppends(AppendGroup group) {
-        Target target = find(group.shard(), group.life(), denialOf(group));
+        Optional<LimitedRequests> limits = limitsOn(group.shard());
+        Target target = find(group.shard(), group.life(), limits.isPresent() ? Optional.empty() : denialOf(group));
+        if (limits.isPresent() && target.shard().isPresent()) {
+            limits.get().screen(group, target.shard().get(), permitted -> append(permitted, target));
+        } else {
+            append(group, target);
+        }
+    }
+
+    private void append(AppendGroup group, Target target) {
         boolean room = target.shard().isPresent() && served.takeRoom(AppendAnswers.room(group));
         if (room) {
             ManagedShard shard = target.shard().get();
@@ -315,33 +338,44 @@ final class RequestHandler {
         AccessRole needed = group.shard().equals(ShardId.METADATA) ? AccessRole.OPERATOR : AccessRole.READER;
         boolean routes =
                 mayReadRoutes(group.shard()) && group.queries().stream().allMatch(RouteJson::isLookup);
+        Optional<LimitedRequests> limits = limitsOn(group.shard());
         Target target = find(
                 group.shard(),
                 group.life(),
-                routes ? Optional.empty() : denial(needed, "reading shard", group.shard()));
+                routes || limits.isPresent() ? Optional.empty() : denial(needed, "reading shard", group.shard()));
         Duration timeout = Duration.ofMillis(Math.min(group.timeoutMillis(), MAX_QUERY_MILLIS));
         long id = group.firstId();
         for (Bytes query : group.queries()) {
             if (target.shard().isEmpty()) {
                 refuse(id, query.length(), target.reason(), target.message());
-            } else if (results.isFull()) {
-                refuse(id, query.length(), RejectReason.QUEUE_FULL, unread());
-            } else if (!served.takeRoom(query.length() + ServedShards.REQUEST_BYTES)) {
-                refuse(id, query.length(), RejectReason.QUEUE_FULL, full());
             } else {
                 ManagedShard shard = target.shard().get();
-                PendingQuery pending = new PendingQuery(id, query.length(), shard);
-                try {
-                    shard.query(
-                                    shard.ordering() == Ordering.PER_ORIGIN ? KvTranslation.query(query) : query,
-                                    group.consistency(),
-                                    timeout)
-                            .whenComplete(pending);
-                } catch (RuntimeException failure) {
-                    pending.accept(null, failure);
+                Optional<Bytes> permitted =
+                        limits.isPresent() ? limits.get().screen(id, query, shard) : Optional.of(query);
+                if (permitted.isPresent()) {
+                    query(new PendingQuery(id, query.length(), shard), permitted.get(), group, timeout);
                 }
             }
             id++;
+        }
+    }
+
+    private void query(PendingQuery pending, Bytes query, QueryGroup group, Duration timeout) {
+        ManagedShard shard = pending.shard;
+        if (results.isFull()) {
+            refuse(pending.id, pending.credit, RejectReason.QUEUE_FULL, unread());
+        } else if (!served.takeRoom(pending.credit + ServedShards.REQUEST_BYTES)) {
+            refuse(pending.id, pending.credit, RejectReason.QUEUE_FULL, full());
+        } else {
+            try {
+                shard.query(
+                                shard.ordering() == Ordering.PER_ORIGIN ? KvTranslation.query(query) : query,
+                                group.consistency(),
+                                timeout)
+                        .whenComplete(pending);
+            } catch (RuntimeException failure) {
+                pending.accept(null, failure);
+            }
         }
     }
 

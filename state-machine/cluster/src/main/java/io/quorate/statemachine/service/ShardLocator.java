@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /** Knows where to ask for a shard that this node does not serve. Called by transport threads: must not block. */
 @FunctionalInterface
@@ -37,6 +38,16 @@ public interface ShardLocator {
 
     /** Notes that a client has asked for a shard whose local replica knows no leader. */
     default void wantLeader(ShardId shard) {}
+
+    /** Returns the names of the routes that the shard was in when this node last read them. */
+    default List<ShardId> routesOf(ShardId shard) {
+        return List.of();
+    }
+
+    /** Brings {@link #routesOf} up to date, and then says whether the shard has handed its keys over to others. */
+    default CompletableFuture<Boolean> readRoutesOf(ShardId shard) {
+        return CompletableFuture.completedFuture(false);
+    }
 
     /** Names all peers of the shards that are served here: somebody to ask next. */
     static ShardLocator neighbours(ShardDirectory shards) {

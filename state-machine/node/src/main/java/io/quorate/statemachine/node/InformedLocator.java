@@ -10,11 +10,12 @@ import io.quorate.topology.ShardId;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Leads clients away from superseded replicas, and to the members that the node's facts name. */
-record InformedLocator(ShardHost host) implements ShardLocator {
+record InformedLocator(ShardHost host, RouteMembership routes) implements ShardLocator {
 
     @Override
     public List<Peer> peersOf(ShardId shard) {
@@ -37,6 +38,16 @@ record InformedLocator(ShardHost host) implements ShardLocator {
     @Override
     public boolean isSuperseded(ManagedShard replica) {
         return host.authority().rule(replica) != Ruling.SERVE;
+    }
+
+    @Override
+    public List<ShardId> routesOf(ShardId shard) {
+        return routes.routesOf(shard);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> readRoutesOf(ShardId shard) {
+        return routes.read(shard);
     }
 
     @Override

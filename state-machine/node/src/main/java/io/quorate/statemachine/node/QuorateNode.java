@@ -150,6 +150,7 @@ public final class QuorateNode implements AutoCloseable {
     private final Optional<ClusterBootstrap> bootstrap;
     private final ClaimedNode claimed;
     private final EmbeddedClient client;
+    private final RouteMembership routes;
     /** Serves operators until the node is part of a cluster, and once it was dismissed. Guarded by this. */
     private Server waiting;
 
@@ -336,6 +337,8 @@ public final class QuorateNode implements AutoCloseable {
             modules.attach(new RecoveryOperations(chunks));
             modules.attach(new RepairModule(setAside, config.seeds()));
             modules.attach(new MessageModule(client::another));
+            this.routes = new RouteMembership(client::another);
+            modules.attach(routes);
             modules.attach(duties);
             this.takeover = config.shipping().promoteAfter().map(after -> new StandbyTakeover(after, System::nanoTime));
             this.transitions = background.timer(config.node() + "-transition", Stop.INTERRUPT);
@@ -589,7 +592,7 @@ public final class QuorateNode implements AutoCloseable {
         keepLineage(cluster, shards.shards());
         ServedNode self = new ServedNode(cluster, identity().peer());
         ClientService clients =
-                new ClientService(self, shards.shards(), new InformedLocator(shards.shards()), limits());
+                new ClientService(self, shards.shards(), new InformedLocator(shards.shards(), routes), limits());
         client.attach(clients);
         QuorateServices services = new QuorateServices(
                 clients, standbysOf(shards), new ChunkService(self, chunks), operations, extras.heap());

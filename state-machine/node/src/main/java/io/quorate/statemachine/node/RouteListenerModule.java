@@ -120,7 +120,7 @@ final class RouteListenerModule implements NodeModule, RouteFollower.Host {
         return new Layout(openings, Set.copyOf(shards), parents);
     }
 
-    private static JsonNode parse(KvEntry entry) {
+    static JsonNode parse(KvEntry entry) {
         try {
             return JSON.readTree(entry.value().utf8());
         } catch (JsonProcessingException e) {

@@ -1,0 +1,74 @@
+package io.quorate.tables;
+
+import io.quorate.statemachine.access.Permission;
+import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.wire.CallQuery;
+import io.quorate.tables.wire.Reserved;
+import io.quorate.tables.wire.ShapedQuery;
+import io.quorate.wal.log.Bytes;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Says which permission opens a request. It reads a request as {@link TableApplication} does when it runs it, and gives no permission for a
+ * reserved request that is not named here. Each method throws {@link IllegalArgumentException} for malformed bytes. Pure.
+ */
+final class RequestPermissions {
+    /** Is answered as {@link Reserved.Describe} is, but without the unready indexes, whose duplicates are values of rows. */
+    static final Bytes CATALOG =
+            new TupleWriter().raw(Reserved.MARK).string("CatalogQuery").toBytes();
+
+    private static final Bytes ACKNOWLEDGE = startOf("Acknowledge");
+    private static final Bytes READ_EVENTS = startOf("ReadEvents");
+
+    private RequestPermissions() {}
+
+    private static Bytes startOf(String reserved) {
+        return new TupleWriter().raw(Reserved.MARK).string(reserved).toBytes();
+    }
+
+    static Optional<Permission> ofCommand(Bytes command) {
+        if (!command.startsWith(Reserved.MARK)) {
+            return Optional.of(Permission.command(new TupleReader(command).string()));
+        }
+        return command.startsWith(ACKNOWLEDGE) && Reserved.decode(command) instanceof Reserved.Acknowledge done
+                ? Optional.of(Permission.outbox(done.outbox()))
+                : Optional.empty();
+    }
+
+    static Optional<Permission> ofQuery(Schema schema, Bytes query) {
+        Bytes plain = ShapedQuery.decode(query).map(ShapedQuery::query).orElse(query);
+        if (!plain.startsWith(Reserved.MARK)) {
+            return Optional.of(Permission.query(new TupleReader(plain).string()));
+        } else if (query.equals(CheckedCommands.DESCRIBE)) {
+            return Optional.of(Permission.DESCRIPTION);
+        } else if (query.startsWith(CallQuery.START)) {
+            return ofQuestion(schema, CallQuery.decode(query).question());
+        }
+        return query.startsWith(READ_EVENTS) && Reserved.decode(query) instanceof Reserved.ReadEvents read
+                ? Optional.of(Permission.outbox(read.outbox()))
+                : Optional.empty();
+    }
+
+    private static Optional<Permission> ofQuestion(Schema schema, CallQuery.Question question) {
+        if (question instanceof CallQuery.Prepare prepare) {
+            return Optional.of(
+                    schema.newest().findCommand(prepare.name()).isPresent()
+                            ? Permission.command(prepare.name())
+                            : Permission.query(prepare.name()));
+        } else if (question instanceof CallQuery.Merge merge) {
+            return Optional.of(Permission.query(merge.name()));
+        }
+        return question instanceof CallQuery.Describe ? Optional.of(Permission.DESCRIPTION) : Optional.empty();
+    }
+
+    static Bytes forLimitedCaller(Bytes query) {
+        return query.equals(CheckedCommands.DESCRIBE) ? CATALOG : query;
+    }
+
+    /** Answers {@link #CATALOG}. */
+    static Bytes catalog(Layout layout) {
+        return Reserved.Description.CODEC.encode(new Reserved.Description(layout.catalog(), List.of()));
+    }
+}
