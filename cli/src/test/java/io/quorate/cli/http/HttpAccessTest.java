@@ -85,6 +85,7 @@ class HttpAccessTest {
             operator POST /api/v1/repair
             operator POST /api/v1/rebalance
             operator POST /api/v1/shards/{shard}/split
+            operator POST /api/v1/shards/{shard}/upgrade
             operator POST /api/v1/shards/{shard}/switchover
             reader GET /api/v1/backups/schedule
             operator PUT /api/v1/backups/schedule

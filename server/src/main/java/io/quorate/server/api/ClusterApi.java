@@ -195,6 +195,7 @@ public final class ClusterApi implements NodeModule {
                 admin("POST", "shards", ShardOps.CREATE, ShardApi::create),
                 status("shards/{shard}", ShardOps.LIST, ShardApi::get),
                 admin("DELETE", "shards/{shard}", ShardOps.REMOVE, ShardApi::remove, ApiInput.CONFIRM, "force"),
+                admin("POST", "shards/{shard}/upgrade", LogOps.RAISE, UpgradeApi::upgrade),
                 status("shards/{shard}/slots", LogOps.SLOTS, ShardApi::listSlots, ApiInput.TIMEOUT),
                 admin("POST", "shards/{shard}/slots", LogOps.CHANGE_SLOT, ShardApi::createSlot),
                 route(

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  * <h2>Change</h2>
  *
  * The declarations read as a history. Once a version has run, leave its declarations as they are, and put additions after a new {@link
- * Builder#version}. Restart the nodes one by one with the new build, and run {@code quorate shards upgrade} for each shard. Until then the new
+ * Builder#version}. Restart the nodes one by one with the new build, and run {@code quorate shards upgrade ROUTE}. Until then the new
  * build stores and answers what the old one does, and rejects what that does not know.
  *
  * <p>A version can add tables, indexes, outboxes, requests, enum constants, records of a sealed interface, and fields at the end of a record.

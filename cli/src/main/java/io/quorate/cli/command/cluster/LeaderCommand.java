@@ -4,7 +4,7 @@ import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnCluster;
-import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.OnShards;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.LeaderMove;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
@@ -29,7 +29,7 @@ public final class LeaderCommand extends CommandGroup {
             name = "show",
             description = "Shows the node that reports itself as a shard's leader.",
             footer = "  quorate leader show orders --json")
-    static final class Show extends OnOneShard implements Runnable {
+    static final class Show extends OnShards {
         @Override
         public void run() {
             ReplicaStatus leader = ask(admin -> admin.leader(shard()));
@@ -46,7 +46,7 @@ public final class LeaderCommand extends CommandGroup {
             name = "transfer",
             description = "Hands leadership of a shard to the voter on a node. A no-op if it leads already.",
             footer = "  quorate leader transfer orders n2")
-    static final class Transfer extends OnOneShard implements Runnable {
+    static final class Transfer extends OnShards {
         @Parameters(index = "1", paramLabel = "NODE", description = "Name of the node.")
         private NodeId node;
 

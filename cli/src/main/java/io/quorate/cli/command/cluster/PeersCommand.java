@@ -4,7 +4,7 @@ import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.OnShards;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.NodeId;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class PeersCommand extends CommandGroup {
     /** What they have in common. */
-    abstract static class OnShard extends OnOneShard implements Runnable {
+    abstract static class OnShard extends OnShards {
         void change(Consumer<ClusterAdmin> change) {
             ReplicaStatus leader = withAdmin(admin -> {
                 change.accept(admin);

@@ -1,6 +1,6 @@
 package io.quorate.cli.command.cluster;
 
-import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.OnShards;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
@@ -13,10 +13,11 @@ import picocli.CommandLine.Command;
             "It fails and changes nothing if the shard holds data of such keys. The application must name its keys and trim, as tables do."
         },
         footer = "  quorate shards claim shop-1")
-final class ShardsClaimCommand extends OnOneShard implements Runnable {
+final class ShardsClaimCommand extends OnShards {
     @Override
     public void run() {
         withAdmin(admin -> {
+            admin.find(shard());
             admin.topology().claimKeys(shard());
             return shard();
         });

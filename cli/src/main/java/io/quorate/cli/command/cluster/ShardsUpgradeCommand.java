@@ -1,14 +1,16 @@
 package io.quorate.cli.command.cluster;
 
 import io.quorate.cli.command.support.Converters;
-import io.quorate.cli.command.support.OnCluster;
+import io.quorate.cli.command.support.OnShards;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Upgrade;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.LogVersions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Raises the versions of a shard's log. */
 @Command(
@@ -24,15 +26,14 @@ import picocli.CommandLine.Parameters;
                     + " support. The level of 'meta' applies to the cluster: every node must support it, and older nodes can no"
                     + " longer join. Other shards go above level 10 only as far as 'meta' has, so upgrade it first.",
             "",
+            "For a route, it checks all shards before it changes one, and takes them to the same apply version.",
+            "",
             "It ends when the members have checkpoints that need no older apply version, and lists what still needs one. Repeat it to continue.",
             "",
             "There is no way back: versions never go down."
         },
         footer = {"  quorate shards upgrade orders --dry-run", "  quorate shards upgrade orders --apply-version 2"})
-final class ShardsUpgradeCommand extends OnCluster implements Runnable {
-    @Parameters(paramLabel = "SHARD", description = "Its name; 'meta' for the cluster's own.")
-    private ShardId shard;
-
+final class ShardsUpgradeCommand extends OnShards {
     @Option(
             names = "--apply-version",
             paramLabel = "N",
@@ -43,10 +44,22 @@ final class ShardsUpgradeCommand extends OnCluster implements Runnable {
     @Option(names = "--dry-run", description = "List the members that prevent the upgrade, and change nothing.")
     private boolean dryRun;
 
+    private Optional<Map<ShardId, Upgrade>> ofRoute = Optional.empty();
+
+    private OptionalInt wanted() {
+        return applyVersion == null ? OptionalInt.empty() : OptionalInt.of(applyVersion);
+    }
+
+    @Override
+    protected List<ShardId> beforeRoute(List<ShardId> shards) {
+        ofRoute = Optional.of(ask(admin -> admin.upgradeRoute(shard().value(), wanted(), dryRun)));
+        return List.copyOf(ofRoute.get().keySet());
+    }
+
     @Override
     public void run() {
-        OptionalInt wanted = applyVersion == null ? OptionalInt.empty() : OptionalInt.of(applyVersion);
-        Upgrade answer = ask(admin -> admin.upgradeShard(shard, wanted, dryRun));
+        Upgrade answer = ofRoute.map(all -> all.get(shard()))
+                .orElseGet(() -> ask(admin -> admin.upgradeShard(shard(), wanted(), dryRun)));
         StringBuilder text = new StringBuilder(text(answer));
         answer.stillNeeded()
                 .forEach(
@@ -55,6 +68,7 @@ final class ShardsUpgradeCommand extends OnCluster implements Runnable {
     }
 
     private String text(Upgrade answer) {
+        ShardId shard = shard();
         LogVersions before = answer.before();
         LogVersions after = answer.wanted();
         String step = "from apply version " + before.applyVersion() + " to " + after.applyVersion()

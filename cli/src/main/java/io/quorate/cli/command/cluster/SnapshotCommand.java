@@ -2,14 +2,13 @@ package io.quorate.cli.command.cluster;
 
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.OnShards;
 import io.quorate.statemachine.cluster.admin.EachReplica;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.ReplicaResult;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 /** Snapshots of a shard. */
@@ -32,9 +31,9 @@ public final class SnapshotCommand extends CommandGroup {
                 "Exits with 7 if a member failed, with 5 if all did."
             },
             footer = "  quorate snapshot take orders")
-    public static final class Take extends OnOneShard implements Callable<Integer> {
+    public static final class Take extends OnShards {
         @Override
-        public Integer call() {
+        public void run() {
             Map<String, ReplicaResult<Logged>> taken = ask(admin -> admin.checkpoint(shard()));
             StringBuilder text = new StringBuilder();
             taken.forEach((node, answer) -> text.append(String.format(
@@ -48,7 +47,7 @@ public final class SnapshotCommand extends CommandGroup {
             printResult(
                     Map.of("shard", shard(), "nodes", EachReplica.json(taken)),
                     text.toString().stripTrailing());
-            return code(taken.values()).status();
+            exitWith(code(taken.values()));
         }
 
         public static ExitCode code(Collection<ReplicaResult<Logged>> answers) {

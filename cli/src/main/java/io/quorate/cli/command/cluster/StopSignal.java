@@ -4,8 +4,8 @@ import io.quorate.cli.logging.NodeOutputs;
 import java.util.concurrent.CountDownLatch;
 
 /** Makes SIGTERM and Ctrl-C wait until the node has stopped in order. */
-record StopSignal(CountDownLatch requested, CountDownLatch done) {
-    static StopSignal install() {
+public record StopSignal(CountDownLatch requested, CountDownLatch done) {
+    public static StopSignal install() {
         StopSignal signal = new StopSignal(new CountDownLatch(1), new CountDownLatch(1));
         Runtime.getRuntime().addShutdownHook(new Thread(signal::requestAndWait, "stop"));
         return signal;

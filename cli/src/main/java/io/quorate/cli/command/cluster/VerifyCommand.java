@@ -3,9 +3,12 @@ package io.quorate.cli.command.cluster;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnCluster;
+import io.quorate.cli.command.support.OnShards;
+import io.quorate.statemachine.cluster.admin.RouteShards;
 import io.quorate.statemachine.host.ShardVerification;
 import io.quorate.statemachine.host.ShardVerification.Replica;
 import io.quorate.statemachine.host.ShardVerification.Result;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.ShardId;
 import java.util.Comparator;
 import java.util.List;
@@ -30,7 +33,7 @@ import picocli.CommandLine.Parameters;
 public final class VerifyCommand extends OnCluster implements Callable<Integer> {
     private static final int DIGEST_DIGITS = 16;
 
-    @Parameters(paramLabel = "SHARD", arity = "0..1", description = "Its name. Default: all shards.")
+    @Parameters(paramLabel = "SHARD", arity = "0..1", description = OnShards.NAME + " Default: all shards.")
     private ShardId shard;
 
     private record ShardJson(String shard, Result result, List<Replica> replicas) {}
@@ -39,8 +42,11 @@ public final class VerifyCommand extends OnCluster implements Callable<Integer> 
 
     @Override
     public Integer call() {
-        List<ShardVerification> found =
-                withAdmin(admin -> shard == null ? admin.verify() : List.of(admin.verify(shard)));
+        List<ShardVerification> found = withAdmin(admin -> shard == null
+                ? admin.verify()
+                : RouteShards.named(NodeModules.calls(admin), shard).stream()
+                        .map(admin::verify)
+                        .toList());
         Result worst = found.stream()
                 .map(ShardVerification::result)
                 .max(Comparator.naturalOrder())

@@ -1,12 +1,15 @@
 package io.quorate.cli.command.data;
 
 import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
-import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.OnShards;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.slot.SlotCommand.Operation;
@@ -49,7 +52,7 @@ public final class SlotsCommand extends CommandGroup {
                 "The log is removed in whole segments, so a slot may retain more than it needs."
             },
             footer = "  quorate slots list orders")
-    static final class ListSlots extends OnOneShard implements Runnable {
+    static final class ListSlots extends OnShards {
         @Override
         public void run() {
             List<SlotInfo> slots = ask(admin -> admin.slots(shard()));
@@ -74,7 +77,7 @@ public final class SlotsCommand extends CommandGroup {
     }
 
     /** What changes one slot. */
-    abstract static class OnOneSlot extends OnOneShard implements Runnable {
+    abstract static class OnOneSlot extends OnShards {
         @Parameters(
                 index = "1",
                 paramLabel = "SLOT",
@@ -85,6 +88,11 @@ public final class SlotsCommand extends CommandGroup {
         abstract SlotCommand command(String name);
 
         abstract String done();
+
+        CommandFailure needsOneShard(List<ShardId> shards) {
+            return new CommandFailure(
+                    ExitCode.USAGE, shard() + " is a route, and an LSN belongs to one shard; name one of " + shards);
+        }
 
         @Override
         public final void run() {
@@ -125,6 +133,14 @@ public final class SlotsCommand extends CommandGroup {
         private long maxBytes;
 
         @Override
+        protected List<ShardId> beforeRoute(List<ShardId> shards) {
+            if (!from.equals(Lsn.ZERO)) {
+                throw needsOneShard(shards);
+            }
+            return shards;
+        }
+
+        @Override
         SlotCommand command(String name) {
             return new SlotCommand(Operation.CREATE, name, from, maxBytes);
         }
@@ -147,6 +163,11 @@ public final class SlotsCommand extends CommandGroup {
                 converter = Converters.Position.class,
                 description = "The last entry that the reader has.")
         private Lsn lsn;
+
+        @Override
+        protected List<ShardId> beforeRoute(List<ShardId> shards) {
+            throw needsOneShard(shards);
+        }
 
         @Override
         SlotCommand command(String name) {
@@ -206,6 +227,7 @@ public final class SlotsCommand extends CommandGroup {
         SlotCommand command(String name) {
             Confirmation.of(output())
                     .require(confirmed, "what slot " + name + " has not read will be gone for its reader");
+            confirmed = true; // The answer holds for all shards of a route.
             return SlotCommand.of(Operation.DROP, name);
         }
 

@@ -8,6 +8,7 @@ import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.OnShards;
 import io.quorate.cli.command.support.PlacementOptions;
 import io.quorate.failover.ArbiterAdmin;
 import io.quorate.failover.operations.rejoin.EndingProtection;
@@ -180,7 +181,7 @@ public final class StandbyCommand extends CommandGroup {
             name = "list",
             description = "Shows the progress of a shard's standbys, as its leader sees it.",
             footer = "  quorate standby list orders")
-    static final class ListStandbys extends OnOneShard implements Runnable {
+    static final class ListStandbys extends OnShards {
         @Override
         public void run() {
             List<SlotInfo> slots = ask(admin -> admin.slots(shard()));

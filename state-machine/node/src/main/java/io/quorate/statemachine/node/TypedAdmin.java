@@ -4,6 +4,8 @@ import io.quorate.statemachine.cluster.admin.EachReplica;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
 import io.quorate.statemachine.cluster.admin.NodeRemoval;
 import io.quorate.statemachine.cluster.admin.Reconciliation;
+import io.quorate.statemachine.cluster.admin.RouteShards;
+import io.quorate.statemachine.cluster.admin.RouteUpgrade;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.admin.ShardRemoval;
 import io.quorate.statemachine.cluster.admin.VersionRaise;
@@ -35,6 +37,7 @@ import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.node.ops.ArchiveEndings;
 import io.quorate.statemachine.node.ops.MigrationFindings;
 import io.quorate.statemachine.node.ops.SlotOperations;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -199,6 +202,24 @@ public final class TypedAdmin {
             MigrationFindings.report(calls, shard, progress);
         }
         return upgrade;
+    }
+
+    /**
+     * Raises all shards of a route to one apply version, as {@link #upgradeShard} does for one. It checks all before it changes one. If it
+     * fails between two shards, a repeated call continues.
+     *
+     * @param applyVersion empty: the newest that all members of all shards have
+     * @throws AdminException {@code UNKNOWN_SHARD} if there is no such route; {@code REFUSED}, naming each shard and member that prevents it
+     */
+    public Map<ShardId, Upgrade> upgradeRoute(String route, OptionalInt applyVersion, boolean dryRun) {
+        List<ShardId> shards = RouteShards.ofRoute(calls, route)
+                .orElseThrow(
+                        () -> new AdminException(AdminError.UNKNOWN_SHARD, "no route '" + route + "' in the cluster"));
+        Map<ShardId, Upgrade> upgrades = new RouteUpgrade(calls, progress).run(shards, applyVersion, dryRun);
+        shards.stream()
+                .filter(shard -> !dryRun && upgrades.get(shard).wanted().applyVersion() > 1)
+                .forEach(shard -> MigrationFindings.report(calls, shard, progress));
+        return upgrades;
     }
 
     /** Returns what still needs an older apply version than its shard is at, in all shards of this cluster of which a replica answers. */

@@ -104,7 +104,12 @@ public final class VersionRaise {
                         + objections.stream().map(Objection::text).collect(Collectors.joining("; ")));
     }
 
-    private Upgrade finish(ShardId shard, Upgrade raise) {
+    /** Raises a shard other than the metadata's, and leaves the checkpoints to {@link #finish}. */
+    Upgrade raise(ShardId shard, int applyVersion) {
+        return ask(shard, Optional.empty(), OptionalInt.of(applyVersion), false);
+    }
+
+    Upgrade finish(ShardId shard, Upgrade raise) {
         List<VersionNeed> needs = new UpgradeCheckpoints(calls, shard, progress).finish(raise);
         return new Upgrade(raise.before(), raise.wanted(), raise.objections(), raise.lsn(), raise.raised(), needs);
     }
