@@ -28,7 +28,15 @@ final class DemoPlace {
 
     /** Behind {@link #check}. */
     ProcessCluster open() throws IOException {
-        return ProcessCluster.open(directory != null ? directory : Files.createTempDirectory("quorate-demo"), keep);
+        return ProcessCluster.open(create(), keep);
+    }
+
+    Path create() throws IOException {
+        return directory != null ? Files.createDirectories(directory) : Files.createTempDirectory("quorate-demo");
+    }
+
+    boolean keeps() {
+        return keep;
     }
 
     /** Where their files are left; empty if they are removed. */

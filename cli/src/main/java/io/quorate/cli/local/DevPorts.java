@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** The ports of the three nodes of a {@link DevCluster}. */
+/** The ports of the nodes of {@code quorate dev}. */
 public record DevPorts(List<Integer> listen, List<Integer> http) {
     static final int NODES = 3;
     private static final int LAST_PORT = 65_535;
@@ -21,28 +21,34 @@ public record DevPorts(List<Integer> listen, List<Integer> http) {
      * @throws IOException naming the port, if a fixed port cannot be bound
      */
     public static DevPorts of(Optional<Integer> firstListen, Optional<Integer> firstHttp) throws IOException {
-        List<Integer> listen = consecutive("--port", firstListen);
-        List<Integer> http = consecutive("--http-port", firstHttp);
+        return of(NODES, firstListen, firstHttp);
+    }
+
+    /** Does the same for another number of nodes. */
+    public static DevPorts of(int nodes, Optional<Integer> firstListen, Optional<Integer> firstHttp)
+            throws IOException {
+        List<Integer> listen = consecutive(nodes, "--port", firstListen);
+        List<Integer> http = consecutive(nodes, "--http-port", firstHttp);
         if (!Collections.disjoint(listen, http)) {
             throw new IllegalArgumentException(
                     "--http-port: the ports " + http + " overlap with " + listen + " of --port");
         }
         requireFree("--port", listen);
         requireFree("--http-port", http);
-        List<Integer> free = FreePorts.pick(2 * NODES).stream()
+        List<Integer> free = FreePorts.pick(2 * nodes).stream()
                 .filter(port -> !listen.contains(port) && !http.contains(port))
                 .toList();
         return new DevPorts(
-                listen.isEmpty() ? free.subList(0, NODES) : listen,
-                http.isEmpty() ? free.subList(free.size() - NODES, free.size()) : http);
+                listen.isEmpty() ? free.subList(0, nodes) : listen,
+                http.isEmpty() ? free.subList(free.size() - nodes, free.size()) : http);
     }
 
-    private static List<Integer> consecutive(String option, Optional<Integer> first) {
-        int highest = LAST_PORT - NODES + 1;
+    private static List<Integer> consecutive(int nodes, String option, Optional<Integer> first) {
+        int highest = LAST_PORT - nodes + 1;
         if (first.filter(port -> port < 1 || port > highest).isPresent()) {
             throw new IllegalArgumentException(option + ": " + first.get() + " is not within 1 and " + highest);
         }
-        return first.map(port -> IntStream.range(port, port + NODES).boxed().toList())
+        return first.map(port -> IntStream.range(port, port + nodes).boxed().toList())
                 .orElse(List.of());
     }
 

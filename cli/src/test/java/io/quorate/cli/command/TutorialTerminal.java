@@ -19,12 +19,13 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class TutorialTerminal implements AutoCloseable {
     private static final String QUORATE = """
-            case "$*" in node*|*--timeout*) ;; *) set -- "$@" --timeout 2m ;; esac
+            case "$*" in node*|dev*|*--timeout*) ;; *) set -- "$@" --timeout 2m ;; esac
             exec java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m %s "$@"
             """.formatted(Main.class.getName());
     private static final String MAVEN = """
             javac -J-XX:TieredStopAtLevel=1 -proc:none -d target/classes src/main/java/com/example/locks/*.java &&
-              jar -cf target/locks.jar -C target/classes . -C src/main/resources . && echo "$CLASSPATH" > target/classpath
+              cp -r src/main/resources/. target/classes && case "$*" in *package)
+                jar -cf target/locks.jar -C target/classes . && echo "$CLASSPATH" > target/classpath ;; esac
             """;
 
     private final String host = "127.7." + ThreadLocalRandom.current().nextInt(256) + ".1";

@@ -53,9 +53,11 @@ class TutorialTest {
             Files.writeString(directory.resolve(LOCKS), first.get(0));
             Files.writeString(directory.resolve(CLIENT), first.get(1));
             terminal.type(PAGE.blocks(TEST, "sh").get(0)); // This terminal's mvn builds the jar, but runs no tests.
-            follow(terminal, "## 4. Run three nodes");
-            follow(terminal, "## 5. Kill the leader");
-            follow(terminal, "## 6. Call it without Java");
+            follow(terminal, "## 4. Run it");
+            Files.writeString(directory.resolve(LOCKS), first.get(0).replace("held by", "taken by"));
+            follow(terminal, "### Edit, compile, run");
+            follow(terminal, "## 5. Run three nodes");
+            follow(terminal, "## 6. Kill the leader");
             for (String file : List.of(LOCKS, CLIENT)) {
                 Files.writeString(directory.resolve(file), Files.readString(EXAMPLE.resolve(file)));
             }
@@ -66,7 +68,8 @@ class TutorialTest {
     private static void follow(TutorialTerminal terminal, String heading) throws IOException {
         for (String block : PAGE.blocks(heading, "sh")) {
             Optional<ShownOutput> shown = PAGE.outputOf(heading, block);
-            if (block.matches("(quorate status|locks holder).*\n")) { // a timer or a follower may need a moment
+            // A timer, a follower or a new build may need a moment.
+            if (block.matches("(quorate status|locks holder|curl).*\n")) {
                 await().atMost(TwoClusters.PATIENCE)
                         .untilAsserted(() -> shown.orElseThrow().assertIsIn(terminal.type(block)));
             } else {

@@ -84,9 +84,9 @@ class RouteCommandsTest {
                     .contains("no shard 'shoe'");
         }
 
-        nodes.run("slots create shop-1 audit");
+        nodes.run("slots create shop-2 audit");
         JsonNode shards = new ObjectMapper()
-                .readTree(nodes.expect(ExitCode.PARTLY, "slots create shop audit --json")
+                .readTree(nodes.expect(ExitCode.PARTLY, "slots pause shop audit --json")
                         .out())
                 .get("shards");
         assertThat(shards.at("/0/error/kind").asText()).isEqualTo("refused");
@@ -95,6 +95,7 @@ class RouteCommandsTest {
         assertThat(nodes.expect(ExitCode.USAGE, "slots confirm shop audit 1").err())
                 .contains("shop is a route");
         nodes.expect(ExitCode.USAGE, "slots create shop other --from 1");
+        nodes.run("slots create shop-1 audit");
         nodes.run("slots drop shop audit --yes");
         assertThat(nodes.run("slots list shop")).contains("shop-1 has no slots", "shop-2 has no slots");
     }
