@@ -162,6 +162,8 @@ class CommandAnswersTest {
                 "tables requests events",
                 "tables get events t k",
                 "tables scan events t",
+                "tables put events t {}",
+                "tables delete events t --was " + input,
                 "tables export events t --save " + directory.resolve("rows"),
                 "tables import events t --input " + input,
                 "snapshot take orders",

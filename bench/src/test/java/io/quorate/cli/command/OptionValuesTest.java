@@ -173,6 +173,8 @@ class OptionValuesTest {
             Map.entry("--workloads", List.of("e", "")),
             Map.entry("--html", FILES_TO_WRITE),
             Map.entry("--input", FILES_TO_READ),
+            Map.entry("--was", FILES_TO_READ),
+            Map.entry("--where", List.of("no-value")),
             Map.entry("--data-directory", List.of("/no/such/directory", "pom.xml", "target")),
             Map.entry("--config", FILES_TO_READ),
             Map.entry("--token-file", FILES_TO_READ),
@@ -182,7 +184,17 @@ class OptionValuesTest {
 
     /** Any text is right, or what is wrong shows together with others only. */
     private static final Set<String> FREE = Set.of(
-            "--archive", "--expect", "--set", "--add", "--drop", "--prefix", "--route-key", "--tls-cert", "--tls-key");
+            "--index",
+            "--count-by",
+            "--archive",
+            "--expect",
+            "--set",
+            "--add",
+            "--drop",
+            "--prefix",
+            "--route-key",
+            "--tls-cert",
+            "--tls-key");
 
     private static final Map<String, List<String>> BAD_PARAMETERS = Map.of(
             "SHARD",
@@ -255,6 +267,7 @@ class OptionValuesTest {
             Map.entry("quorate salvage read", List.of("--save", "target/saved")),
             Map.entry("quorate kv export", List.of("--save", "target/saved")),
             Map.entry("quorate tables export", List.of("--save", "target/saved")),
+            Map.entry("quorate tables delete", List.of("--was", "pom.xml")),
             Map.entry("quorate tables import", List.of("--input", "pom.xml")),
             Map.entry("quorate kv load", List.of("--input", "pom.xml")),
             Map.entry("quorate conflicts resolve", List.of("--remove")),

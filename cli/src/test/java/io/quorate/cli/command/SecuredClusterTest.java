@@ -17,6 +17,7 @@ import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.raft.GrpcWiring;
+import io.quorate.tables.wire.Correction;
 import io.quorate.tables.wire.Messages;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
@@ -205,6 +206,24 @@ class SecuredClusterTest {
                     .as("kv finds it malformed")
                     .isInstanceOf(IllegalArgumentException.class);
         }
+    }
+
+    @Test
+    void onlyAnOperatorCorrectsARowWhichIsAuditedWithoutItsValues() {
+        ShardId shard = new ShardId("raft");
+        Bytes secret = Bytes.utf8("secret");
+        Bytes request = new Correction("orders", secret, Optional.empty(), Optional.of(secret)).encode();
+        try (QuorateClient writer = clientOf("writer");
+                QuorateClient operator = clientOf("operator")) {
+            assertThat(writer.shard(shard).appendAndWait(request))
+                    .isInstanceOfSatisfying(AppendOutcome.Rejected.class, rejected -> assertThat(rejected.reason())
+                            .isEqualTo(RejectReason.PERMISSION_DENIED));
+            assertThat(AUDITED).noneMatch(line -> line.contains("correcting a row"));
+            assertThat(operator.shard(shard).appendAndWait(request)).asString().doesNotContain("PERMISSION_DENIED");
+        }
+        assertThat(AUDITED)
+                .anyMatch(line -> line.matches(".* correcting a row of table orders in shard raft by .*operator.*"))
+                .noneMatch(line -> line.contains("secret"));
     }
 
     private static QuorateClient clientOf(String name) {

@@ -22,10 +22,12 @@ import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.tables.wire.Correction;
 import io.quorate.tables.wire.Messages;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.KeyRanges;
 import io.quorate.topology.route.Route;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
@@ -266,6 +268,20 @@ class HttpAccessTest {
         }
     }
 
+    private static byte[] correction() {
+        return new Correction("notes", Bytes.utf8("secret"), Optional.empty(), Optional.empty())
+                .encode()
+                .toArray();
+    }
+
+    @Test
+    void aCorrectionOfARowNeedsAnOperator() {
+        grant("writer");
+        for (String path : List.of("shards/orders/entries", "shards/users/entries?key=n1")) {
+            withToken.send("POST", path, correction()).expect(403, "needs the role operator");
+        }
+    }
+
     @Test
     void theNodesOwnCertificateDoesNotOpenTheMetadata() {
         grant("writer");
@@ -347,6 +363,7 @@ class HttpAccessTest {
             withToken
                     .json("PATCH", "planner", " ".repeat(9000) + "{'maxFailed':\n2}")
                     .expect(200);
+            withToken.send("POST", "shards/orders/entries", correction());
             grant("reader");
             // The log limits refusals, and other tests may have used up the current window.
             Awaitility.await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
@@ -357,6 +374,7 @@ class HttpAccessTest {
                         .expect(403, "FOREIGN_ORIGIN");
                 assertThat(AUDITED.list.stream().map(ILoggingEvent::getFormattedMessage))
                         .contains("[n1] PATCH /api/v1/planner {\"maxFailed\": 2} by token bob from 127.0.0.1")
+                        .contains("[n1] correcting a row of table notes in shard orders by token bob from 127.0.0.1")
                         .anyMatch(line ->
                                 line.matches(".*refused: PUT /api/v1/shards/orders/keys.*token bob.*, from 127.0.0.1"))
                         .anyMatch(line -> line.matches(".*refused: .*other.invalid.* by CN=ann from 127.0.0.1"))

@@ -29,6 +29,7 @@ final class ApplicationApi {
         DataOptions.requireUnconditional(call);
         if (NodeCommands.includes(call.body())) {
             call.require(AccessRole.OPERATOR, shard.id());
+            NodeCommands.audited(call.body(), shard.id()).ifPresent(call::audit);
         }
         ShardClient client = shard.writer();
         return client.append(call.body(), DataOptions.concern(shard, call), client.defaultTimeout())

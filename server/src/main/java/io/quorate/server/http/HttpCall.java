@@ -112,6 +112,11 @@ public final class HttpCall {
         guard.require(this, currentCaller.get(), role, shard);
     }
 
+    /** Writes an action to the audit log under the caller's name. */
+    public void audit(String action) {
+        guard.access().audit(caller, action);
+    }
+
     /** Returns why the caller may not administer the cluster, if that is so. */
     public Optional<String> whyNotOperator() {
         return guard.whyNotOperator(caller);

@@ -105,7 +105,7 @@ public final class Schema {
     }
 
     /**
-     * Decodes a command of the log, for a listener or a subscriber. Returns empty for the commands of relays and imports, and for
+     * Decodes a command of the log, for a listener or a subscriber. Returns empty for the commands of relays, imports and {@code tables put} or {@code delete}, and for
      * {@linkplain #decodeMessages batches of messages}.
      *
      * @throws IllegalArgumentException if it is malformed, or of a later version

@@ -9,6 +9,7 @@ import io.quorate.statemachine.app.RequestObserver.Source;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.route.MessageSender;
+import io.quorate.statemachine.route.NodeCommands;
 import io.quorate.tables.calls.PendingMessages;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
@@ -21,10 +22,12 @@ import io.quorate.tables.messages.MessageRequests;
 import io.quorate.tables.messages.RefusedMessages;
 import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.Catalog;
+import io.quorate.tables.wire.Correction;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
+import io.quorate.tables.wire.RowQuery;
 import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Internal;
@@ -114,6 +117,8 @@ public class TableApplication implements Application, Inspectable, MessageSender
         Layout layout = schema.layout(applyVersion);
         if (command.startsWith(Messages.START)) {
             Messages.decode(command).ifPresent(MessageRequests::validate);
+        } else if (command.startsWith(NodeCommands.CORRECTION)) {
+            Corrections.validate(layout, Correction.decode(command).orElseThrow());
         } else if (command.startsWith(Reserved.MARK)) {
             ReservedRequests.validate(layout, Reserved.decode(command));
         } else {
@@ -177,6 +182,11 @@ public class TableApplication implements Application, Inspectable, MessageSender
                         transaction,
                         (message, revision, random) -> receive(layout, message, entry, revision, random, transaction));
             };
+        } else if (command.startsWith(NodeCommands.CORRECTION)
+                && transaction.featureLevel() >= VersionSupport.SERVICES) {
+            Correction correction = Correction.decode(command).orElseThrow();
+            Corrections.validate(layout, correction);
+            return () -> Corrections.apply(layout.table(correction.table()), correction, transaction);
         } else if (command.startsWith(Reserved.MARK)) {
             Reserved reserved = Reserved.decode(command, transaction.featureLevel());
             ReservedRequests.validate(layout, reserved);
@@ -363,6 +373,8 @@ public class TableApplication implements Application, Inspectable, MessageSender
             return CallQueries.answer(schema, layout, query);
         } else if (query.equals(RequestPermissions.CATALOG)) {
             return RequestPermissions.catalog(layout);
+        } else if (query.startsWith(RowQuery.START)) {
+            return RowQueries.answer(layout, query, view);
         } else if (query.startsWith(Messages.START)) {
             return MessageRequests.query(
                     layout.catalog(), Messages.decode(query).orElseThrow(), view);

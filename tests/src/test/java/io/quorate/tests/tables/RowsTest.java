@@ -10,12 +10,10 @@ import io.quorate.tables.TableApplication;
 import io.quorate.tables.rows.Rows;
 import io.quorate.tables.rows.RowsException;
 import io.quorate.tables.rows.RowsException.Reason;
-import io.quorate.tables.rows.TableShards;
 import io.quorate.tables.rows.TableSummary;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.Reserved.Inserted;
 import io.quorate.tests.kit.ShardDriver;
-import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.ApplyResult;
@@ -27,15 +25,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -80,59 +74,7 @@ class RowsTest {
         return ShardDriver.of(() -> new TableApplication(schema) {});
     }
 
-    /** Routes to drivers, and lets a test act between the choice of a shard and the append. */
-    private static final class DrivenShards implements TableShards {
-        final ShardDriver first = ShardDriver.of(() -> new TableApplication(SCHEMA), 1);
-        final List<ShardDriver> drivers = new ArrayList<>(List.of(first));
-        Function<Integer, Optional<AppendOutcome>> beforeAppend = number -> Optional.empty();
-        int maxCommandBytes = Integer.MAX_VALUE;
-        int appends;
-        int queries;
-
-        void splitLast() {
-            ShardDriver last = drivers.remove(drivers.size() - 1);
-            last.deferTrims();
-            drivers.addAll(last.split());
-        }
-
-        private ShardDriver owner(Bytes key) {
-            return drivers.stream().filter(driver -> driver.owns(key)).findAny().orElseThrow();
-        }
-
-        @Override
-        public <T> Map<ShardId, T> queryAll(Bytes query, Function<Bytes, T> decode, Map<ShardId, T> known) {
-            Map<ShardId, T> answers = new LinkedHashMap<>();
-            for (ShardDriver driver : drivers) {
-                ShardId id = driver.shard();
-                queries += known.containsKey(id) ? 0 : 1;
-                answers.put(id, known.containsKey(id) ? known.get(id) : decode.apply(driver.query(query)));
-            }
-            return answers;
-        }
-
-        @Override
-        public TableShards narrow(Bytes routingKey) {
-            return this;
-        }
-
-        @Override
-        public Optional<ShardId> shardOf(Bytes routingKey) {
-            return Optional.of(owner(routingKey).shard());
-        }
-
-        @Override
-        public CompletableFuture<AppendOutcome> append(List<Bytes> routingKeys, Bytes command) {
-            if (command.length() > maxCommandBytes) {
-                return CompletableFuture.completedFuture(
-                        new AppendOutcome.Rejected(RejectReason.TOO_LARGE, "too large"));
-            }
-            return CompletableFuture.completedFuture(
-                    beforeAppend.apply(++appends).orElseGet(() -> owner(routingKeys.get(0))
-                            .append(command)));
-        }
-    }
-
-    private final DrivenShards shards = new DrivenShards();
+    private final DrivenShards shards = new DrivenShards(ShardDriver.of(() -> new TableApplication(SCHEMA), 1));
 
     @AfterEach
     void close() {

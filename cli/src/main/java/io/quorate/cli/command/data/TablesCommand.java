@@ -8,7 +8,6 @@ import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.DataFiles;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Listing;
 import io.quorate.cli.command.support.OnCluster;
 import io.quorate.cli.command.support.ShardKinds;
 import io.quorate.statemachine.client.QuorateClient;
@@ -43,7 +42,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "tables",
         description = {
-            "Reads, exports and imports an application's tables, and calls its requests, as JSON.",
+            "Reads, corrects, exports and imports an application's tables, and calls its requests, as JSON.",
             "",
             "The application must be a TableApplication. Only the nodes need its jar."
         },
@@ -51,7 +50,9 @@ import picocli.CommandLine.Spec;
         subcommands = {
             TablesCommand.ListTables.class,
             TablesCommand.Get.class,
-            TablesCommand.Scan.class,
+            TablesScanCommand.class,
+            TablesEditCommand.Put.class,
+            TablesEditCommand.Delete.class,
             TablesCommand.Export.class,
             TablesCommand.Import.class,
             TablesCallCommand.class,
@@ -194,46 +195,6 @@ public final class TablesCommand extends CommandGroup {
                     .orElseThrow(() -> new CommandFailure(
                             ExitCode.NOT_FOUND, "table " + table() + " has no row with the key " + key));
             output().print(Map.of("row", new RawValue(row)), row);
-            return ExitCode.OK;
-        }
-    }
-
-    /** Prints a range of rows. */
-    @Command(
-            name = "scan",
-            description = "Prints rows in the order of their keys, one on each line.",
-            footer = {"  quorate tables scan shop orders --limit 10", "  quorate tables scan shop orders ann"})
-    static final class Scan extends OnOneTable {
-        @Parameters(index = "2..*", paramLabel = "VALUE", description = "Only rows whose keys begin with these fields.")
-        private List<String> prefix = List.of();
-
-        @Option(
-                names = "--limit",
-                paramLabel = "N",
-                defaultValue = "1000",
-                converter = Converters.Count.class,
-                description = "How many rows at most. Default: ${DEFAULT-VALUE} rows")
-        private int limit;
-
-        @Override
-        ExitCode run(Rows rows) {
-            Listing listing = output().listing("rows");
-            boolean more;
-            try {
-                long found = rows.scan(table(), prefix, limit + 1L, page -> {
-                    List<String> shown = page.subList(0, Math.min(page.size(), limit - listing.size()));
-                    listing.add(shown, RawValue::new, row -> row);
-                });
-                more = found > limit;
-            } catch (RuntimeException e) {
-                return listing.fail(e);
-            }
-            if (output().json()) {
-                listing.end(Map.of("more", more), "");
-            } else if (more) {
-                // Standard output holds only rows, so that it can be imported.
-                output().note("there are more rows; raise --limit, or use 'quorate tables export'");
-            }
             return ExitCode.OK;
         }
     }

@@ -1,12 +1,17 @@
 package io.quorate.statemachine.route;
 
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import java.util.Optional;
 
 /**
- * Recognizes the commands with which nodes deliver and settle the messages of a {@link MessageSender}. A writer could forge or drop messages
- * with them, so they need the role operator. Their bytes decide, because a node may pass a command on without having its application.
+ * Recognizes the commands that deliver and settle the messages of a {@link MessageSender}, or correct a row of its tables. A writer could forge
+ * or drop data with them, so they need the role operator. Their bytes decide, because a node may pass a command on without having its application.
  */
 public final class NodeCommands {
+    /** The byte 0xfe, and the string {@code Row} as an element of a tuple. The name of a table follows as another. */
+    public static final Bytes CORRECTION = Bytes.wrap(new byte[] {(byte) 0xfe, 2, 'R', 'o', 'w', 0});
+
     /** The byte 0xfe, and the string {@code Messages} as an element of a tuple. */
     private static final Bytes START =
             Bytes.wrap(new byte[] {(byte) 0xfe, 2, 'M', 'e', 's', 's', 'a', 'g', 'e', 's', 0});
@@ -14,6 +19,16 @@ public final class NodeCommands {
     private NodeCommands() {}
 
     public static boolean includes(Bytes command) {
-        return command.startsWith(START);
+        return command.startsWith(START) || command.startsWith(CORRECTION);
+    }
+
+    /** Returns what the audit log says of a correction, which is none of the row's values. It is empty for any other command. */
+    public static Optional<String> audited(Bytes command, ShardId shard) {
+        if (!command.startsWith(CORRECTION)) {
+            return Optional.empty();
+        }
+        int name = Math.min(CORRECTION.length() + 1, command.length());
+        String table = command.slice(name, command.nextZero(name) - name).utf8();
+        return Optional.of("correcting a row of table " + table + " in shard " + shard);
     }
 }

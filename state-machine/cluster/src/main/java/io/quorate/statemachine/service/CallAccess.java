@@ -4,6 +4,7 @@ import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
+import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
@@ -51,6 +52,14 @@ final class CallAccess {
         return connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
                 ? Optional.of(remote.getAddress().getHostAddress())
                 : Optional.empty();
+    }
+
+    /** Writes an action to the audit log. On a port without a policy, its caller is anonymous. */
+    static void audit(Optional<CallAccess> access, NodeId node, String action) {
+        AccessControl log = access.map(call -> call.control).orElseGet(() -> new AccessControl(node, Optional.empty()));
+        log.audit(
+                access.map(CallAccess::caller).orElseGet(() -> log.identify(Optional.empty(), Optional.empty())),
+                action);
     }
 
     CallAccess withAuthorization(String header) {

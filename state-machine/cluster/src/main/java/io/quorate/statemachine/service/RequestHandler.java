@@ -258,7 +258,7 @@ final class RequestHandler {
         boolean ofNodes = access.isPresent()
                 && group.records().stream().anyMatch(record -> NodeCommands.includes(record.payload()));
         return ofNodes
-                ? denial(AccessRole.OPERATOR, "delivering or settling the messages of shard", group.shard())
+                ? denial(AccessRole.OPERATOR, "correcting rows or settling messages of shard", group.shard())
                 : denial(AccessRole.WRITER, "appending to shard", group.shard());
     }
 
@@ -276,6 +276,7 @@ final class RequestHandler {
         boolean room = target.shard().isPresent() && served.takeRoom(AppendAnswers.room(group));
         if (room) {
             ManagedShard shard = target.shard().get();
+            auditCorrections(group);
             AppendAnswers pending = new AppendAnswers(served, shard, group, answers);
             try {
                 if (shard.ordering() == Ordering.PER_ORIGIN) {
@@ -299,6 +300,15 @@ final class RequestHandler {
         long id = group.firstId();
         for (LogRecord record : group.records()) {
             refuse(id++, record.length(), reason, message);
+        }
+    }
+
+    private void auditCorrections(AppendGroup group) {
+        for (LogRecord record : group.records()) {
+            Optional<String> action = NodeCommands.audited(record.payload(), group.shard());
+            if (action.isPresent()) {
+                CallAccess.audit(access, served.identity().self().node(), action.get());
+            }
         }
     }
 

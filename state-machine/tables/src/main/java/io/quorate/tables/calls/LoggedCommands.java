@@ -5,12 +5,14 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.route.NodeCommands;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.rows.CallJson;
 import io.quorate.tables.wire.Catalog;
+import io.quorate.tables.wire.Correction;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.wal.log.Bytes;
@@ -102,6 +104,8 @@ public final class LoggedCommands {
             return json.toString();
         } else if (ofMessages.isPresent()) {
             return generic(MESSAGES, Messages.START, entry);
+        } else if (entry.startsWith(NodeCommands.CORRECTION)) {
+            return correction(catalog, Correction.decode(entry).orElseThrow());
         } else if (Reserved.decode(entry) instanceof Reserved.Insert insert) {
             Catalog.TableInfo table = find(catalog.tables(), Catalog.TableInfo::name, insert.table());
             ObjectNode json = JSON.objectNode();
@@ -112,6 +116,16 @@ public final class LoggedCommands {
             return json.toString();
         }
         return generic(RESERVED, Reserved.MARK, entry);
+    }
+
+    private static String correction(Catalog catalog, Correction correction) {
+        Catalog.TableInfo table = find(catalog.tables(), Catalog.TableInfo::name, correction.table());
+        ObjectNode json = JSON.objectNode();
+        ObjectNode fields = json.putObject(LIBRARY + (correction.row().isPresent() ? "Put" : "Delete"))
+                .put("table", table.name())
+                .putRawValue("key", new RawValue(CallJson.exactly(table.key(), correction.key())));
+        correction.row().ifPresent(row -> fields.putRawValue("row", new RawValue(CallJson.exactly(table.row(), row))));
+        return json.toString();
     }
 
     private static String generic(Shape commands, Bytes start, Bytes entry) {

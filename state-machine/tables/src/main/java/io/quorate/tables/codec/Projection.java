@@ -44,8 +44,8 @@ public final class Projection<R> {
         }
     }
 
-    /** A key has the trailing zeros that a row leaves out. */
-    private static void copy(Shape shape, TupleReader in, TupleWriter out) {
+    /** Copies one element of a row into a key, which has the trailing zeros that a row leaves out. */
+    public static void copy(Shape shape, TupleReader in, TupleWriter out) {
         if (shape instanceof Shape.OptionalOf optional) {
             if (!in.hasNext() || in.nil()) {
                 out.nil();

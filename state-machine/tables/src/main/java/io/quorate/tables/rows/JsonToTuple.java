@@ -66,6 +66,11 @@ final class JsonToTuple {
         return parse(line, true, converter -> converter.fields(shape));
     }
 
+    /** The same for a row that may have several lines. A field that it leaves out keeps its element, unless none are given. */
+    static List<Bytes> changed(Shape.RecordOf shape, String text, List<Bytes> kept) {
+        return parse(text, false, converter -> converter.fields(shape, kept));
+    }
+
     /** The same for a request, which may have several lines, and may leave out each added field. */
     static List<Bytes> request(Shape.RecordOf shape, Labels labels, String text) {
         return parse(text, false, converter -> {
@@ -134,6 +139,10 @@ final class JsonToTuple {
     }
 
     private List<Bytes> fields(Shape.RecordOf record) throws IOException {
+        return fields(record, List.of());
+    }
+
+    private List<Bytes> fields(Shape.RecordOf record, List<Bytes> kept) throws IOException {
         expect(JsonToken.START_OBJECT, "an object");
         Bytes[] elements = new Bytes[record.fields().size()];
         boolean[] seen = new boolean[elements.length];
@@ -156,7 +165,7 @@ final class JsonToTuple {
         int given = 0;
         for (int i = 0; i < elements.length; i++) {
             if (elements[i] == null) {
-                elements[i] = omitted(record, i);
+                elements[i] = kept.isEmpty() ? omitted(record, i) : kept.get(i);
             } else {
                 given = i + 1;
             }

@@ -2,7 +2,6 @@ package io.quorate.tables.rows;
 
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Shape;
-import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.rows.RowsException.Reason;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Catalog.TableInfo;
@@ -11,6 +10,7 @@ import io.quorate.tables.wire.Reserved.Description;
 import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
+import io.quorate.tables.wire.RowQuery;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.io.TextInput;
 import io.quorate.wal.log.Bytes;
@@ -28,8 +28,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
-/** Reads, exports and imports the rows of an application's tables as JSON. Its methods block, and throw {@link RowsException}. */
+/** Reads, counts, exports and imports the rows of an application's tables as JSON. Its methods block, and throw {@link RowsException}. */
 public final class Rows {
     private static final int PAGE_ROWS = 5000;
 
@@ -95,7 +96,7 @@ public final class Rows {
     /** The row with this key, which has one text for each of its fields. */
     public Optional<String> get(String table, List<String> key) {
         if (key.size() < keyFields(table(table)).size()) {
-            throw wrongKey(table(table), key);
+            throw Selection.of(table, key).wrongNumberOfValues(keyFields(table(table)));
         }
         StringBuilder row = new StringBuilder();
         scan(table, key, 1, page -> page.forEach(row::append));
@@ -109,23 +110,27 @@ public final class Rows {
      * @return the number of rows
      */
     public long scan(String table, List<String> keyPrefix, long limit, Consumer<List<String>> pages) {
-        TableInfo info = table(table);
-        Bytes prefix = prefix(info, keyPrefix);
-        TableShards asked = prefix.isEmpty() ? shards : shards.narrow(RoutingKeys.of(prefix, 0));
+        return scan(Selection.of(table, keyPrefix), limit, pages);
+    }
+
+    /** Does the same for a selection, which the replicas make. In an index, a row whose fields change meanwhile may come twice or never. */
+    public long scan(Selection selection, long limit, Consumer<List<String>> pages) {
+        TableInfo info = table(selection.table());
+        RowQuery.Filter filter = filter(selection);
+        TableShards asked = shardsOf(selection, filter);
         Map<ShardId, RawPage> ahead = new HashMap<>();
         Optional<Bytes> after = Optional.empty();
         long count = 0;
         do {
-            Bytes query =
-                    new Reserved.ReadRows(table, prefix, after, (int) Math.min(PAGE_ROWS, limit - count)).encode();
-            Map<ShardId, RawPage> answers = asked.queryAll(query, RawPage.CODEC::decode, ahead);
+            Map<ShardId, RawPage> answers =
+                    pages(asked, filter, after, (int) Math.min(PAGE_ROWS, limit - count), ahead);
             // Only the keys up to the least cursor are complete. The other shards' pages are kept for the next round.
             Optional<Bytes> end = answers.values().stream()
                     .flatMap(page -> page.next().stream())
                     .min(Comparator.naturalOrder());
             List<String> page = between(answers.values(), after, end).stream()
                     .limit(limit - count)
-                    .map(row -> json(info, row))
+                    .map(row -> json(info, row.row()))
                     .toList();
             pages.accept(page);
             count += page.size();
@@ -134,6 +139,67 @@ public final class Rows {
             ahead.values().removeIf(answer -> answer.next().equals(end));
         } while (after.isPresent() && count < limit);
         return count;
+    }
+
+    private static Map<ShardId, RawPage> pages(
+            TableShards asked, RowQuery.Filter filter, Optional<Bytes> after, int limit, Map<ShardId, RawPage> ahead) {
+        if (filter.index().isEmpty() && filter.conditions().isEmpty()) {
+            Bytes query = new Reserved.ReadRows(filter.table(), filter.prefix(), after, limit).encode();
+            return asked.queryAll(query, RawPage.CODEC::decode, ahead);
+        }
+        Bytes query = new RowQuery(new RowQuery.Find(filter, after, limit)).encode();
+        return askingNewNodes(() -> asked.queryAll(query, RawPage.CODEC::decode, ahead));
+    }
+
+    /** Counts the rows that {@link #scan} would pass on, and with a field also those for each of its values. No row leaves its replica. */
+    public RowCount count(Selection selection, Optional<String> field) {
+        RowQuery.Filter filter = filter(selection);
+        return askingNewNodes(() -> RowCount.of(shardsOf(selection, filter), table(selection.table()), filter, field));
+    }
+
+    public RowEditor editor(String table) {
+        return new RowEditor(shards, table(table));
+    }
+
+    private RowQuery.Filter filter(Selection selection) {
+        TableInfo info = table(selection.table());
+        RowQuery.Filter filter = selection.encode(info, selection.order(info, catalog));
+        selection
+                .index()
+                .ifPresent(index -> descriptions.forEach((shard, own) -> {
+                    if (own.catalog().indexes().stream()
+                            .noneMatch(it -> it.name().equals(index))) {
+                        throw new RowsException(
+                                Reason.REFUSED,
+                                "shard " + shard + " has no index " + index + "; run 'quorate shards upgrade " + shard
+                                        + "'");
+                    } else if (own.unready().stream().anyMatch(it -> it.name().equals(index) && it.building())) {
+                        throw new RowsException(
+                                Reason.REFUSED, "shard " + shard + " is still building the index " + index);
+                    }
+                }));
+        return filter;
+    }
+
+    /** Asks only one shard if the selection begins with the routing key. */
+    private TableShards shardsOf(Selection selection, RowQuery.Filter filter) {
+        TableInfo info = table(selection.table());
+        String first = selection.order(info, catalog).get(0).name();
+        return !filter.prefix().isEmpty() && first.equals(keyFields(info).get(0).name())
+                ? shards.narrow(RoutingKeys.of(filter.prefix(), 0))
+                : shards;
+    }
+
+    /** Sends a {@link RowQuery}. Its input was checked, so a node that finds it malformed has an earlier release or another catalog. */
+    static <T> T askingNewNodes(Supplier<T> query) {
+        try {
+            return query.get();
+        } catch (IllegalArgumentException e) {
+            throw new RowsException(
+                    Reason.REFUSED,
+                    "a node has rejected the query; it needs release 0.9, and each shard must have the table: "
+                            + e.getMessage());
+        }
     }
 
     /**
@@ -204,30 +270,6 @@ public final class Rows {
                                 + catalog.tables().stream().map(TableInfo::name).toList()));
     }
 
-    private static Bytes prefix(TableInfo table, List<String> texts) {
-        if (texts.size() > keyFields(table).size()) {
-            throw wrongKey(table, texts);
-        }
-        TupleWriter out = new TupleWriter();
-        for (int i = 0; i < texts.size(); i++) {
-            Shape.Field field = keyFields(table).get(i);
-            try {
-                out.raw(JsonToTuple.argument(field.shape(), texts.get(i)));
-            } catch (CodecException e) {
-                throw new RowsException(Reason.BAD_INPUT, e.in(field.name()).getMessage());
-            }
-        }
-        return out.toBytes();
-    }
-
-    private static RowsException wrongKey(TableInfo table, List<String> texts) {
-        return new RowsException(
-                Reason.BAD_INPUT,
-                "the key of table " + table.name() + " has the fields "
-                        + keyFields(table).stream().map(Shape.Field::name).toList()
-                        + ", but the number of values is " + texts.size());
-    }
-
     private static List<RawRow> between(Collection<RawPage> pages, Optional<Bytes> after, Optional<Bytes> end) {
         return pages.stream()
                 .flatMap(page -> page.rows().stream())
@@ -237,14 +279,14 @@ public final class Rows {
                 .toList();
     }
 
-    private String json(TableInfo table, RawRow row) {
+    static String json(TableInfo table, Bytes row) {
         try {
-            return TupleToJson.row((Shape.RecordOf) table.row(), row.row());
+            return TupleToJson.row((Shape.RecordOf) table.row(), row);
         } catch (CodecException e) {
             throw new RowsException(
                     Reason.FAILED,
-                    "a row does not fit version " + catalog.version() + " of table " + table.name() + " ("
-                            + e.getMessage() + "); if the application was upgraded meanwhile, begin again");
+                    "a row does not fit the fields of table " + table.name() + " (" + e.getMessage()
+                            + "); if the application was upgraded meanwhile, begin again");
         }
     }
 }

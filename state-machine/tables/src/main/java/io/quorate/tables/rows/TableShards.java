@@ -16,7 +16,12 @@ import java.util.function.Function;
 /** The shards that hold an application's tables: one shard, or all of a route. */
 public interface TableShards {
     /** The answer of each shard. A shard that has an entry in {@code known} is not asked, and gets that entry. */
-    <T> Map<ShardId, T> queryAll(Bytes query, Function<Bytes, T> decode, Map<ShardId, T> known);
+    default <T> Map<ShardId, T> queryAll(Bytes query, Function<Bytes, T> decode, Map<ShardId, T> known) {
+        return queryEach(shard -> query, decode, known);
+    }
+
+    /** Does the same with a query for each shard. Any thread may call the function. */
+    <T> Map<ShardId, T> queryEach(Function<ShardId, Bytes> query, Function<Bytes, T> decode, Map<ShardId, T> known);
 
     /** Only the shard of one routing key. */
     TableShards narrow(Bytes routingKey);
@@ -29,11 +34,14 @@ public interface TableShards {
     static TableShards of(ShardClient shard) {
         return new TableShards() {
             @Override
-            public <T> Map<ShardId, T> queryAll(Bytes query, Function<Bytes, T> decode, Map<ShardId, T> known) {
+            public <T> Map<ShardId, T> queryEach(
+                    Function<ShardId, Bytes> query, Function<Bytes, T> decode, Map<ShardId, T> known) {
                 ShardId id = shard.id();
                 return known.containsKey(id)
                         ? known
-                        : Map.of(id, decode.apply(shard.queryAndWait(query).value()));
+                        : Map.of(
+                                id,
+                                decode.apply(shard.queryAndWait(query.apply(id)).value()));
             }
 
             @Override
@@ -56,10 +64,11 @@ public interface TableShards {
     static TableShards of(Router router) {
         return new TableShards() {
             @Override
-            public <T> Map<ShardId, T> queryAll(Bytes query, Function<Bytes, T> decode, Map<ShardId, T> known) {
+            public <T> Map<ShardId, T> queryEach(
+                    Function<ShardId, Bytes> query, Function<Bytes, T> decode, Map<ShardId, T> known) {
                 CompletableFuture<Map<ShardId, T>> answers = router.readAll(shard -> known.containsKey(shard.id())
                         ? CompletableFuture.completedFuture(known.get(shard.id()))
-                        : shard.query(query, ReadPreference.PRIMARY, shard.defaultTimeout())
+                        : shard.query(query.apply(shard.id()), ReadPreference.PRIMARY, shard.defaultTimeout())
                                 .thenApply(result -> decode.apply(result.value())));
                 try {
                     return answers.join();
