@@ -116,6 +116,23 @@ class CertsCommandTest {
                 .contains("exists already");
     }
 
+    @Test
+    void aTokenWhoseOptionsWouldNotLimitItIsNotMade() {
+        Path file = directory.resolve("web.token");
+        Map.of(
+                        "--commands Pay", "need --route",
+                        "--route shop", "--route needs",
+                        "--route shop --commands Pay --role writer", "in place of a role",
+                        "--route shop --commands Pay --only-shards a", "in place of a role",
+                        "--route shop --queries *", "'*' is not the name",
+                        "--route meta --queries Get", "'meta' is open only")
+                .forEach((options, reason) -> assertThat(
+                                CommandRun.of(("certs token web --save " + file + " " + options).split(" "))
+                                        .err())
+                        .contains(reason));
+        assertThat(file).doesNotExist();
+    }
+
     private X509Certificate certificate(String holder) {
         return new FileTrustManager(directory.resolve(holder + ".crt"))
                 .trusted()

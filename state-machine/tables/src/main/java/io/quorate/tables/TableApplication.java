@@ -63,7 +63,7 @@ import java.util.random.RandomGenerator;
  * replica when that opens, and names the difference. {@code node --check} and the kit's {@code upgradeFrom} find the same mistake before a deployment.
  *
  * <p>It also answers the requests of relays and of {@code quorate tables}. So any reader of the shard can list all its rows, and any writer
- * can run a relay. Only nodes and operators can deliver and settle messages.
+ * can run a relay; give other callers {@link io.quorate.statemachine.access.RoutePermissions}. Only nodes and operators can deliver and settle messages.
  */
 @Stable
 public class TableApplication implements Application, Inspectable, MessageSender, NamedRequests {

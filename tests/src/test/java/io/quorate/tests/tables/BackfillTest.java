@@ -199,6 +199,21 @@ class BackfillTest {
         }
     }
 
+    @Test
+    void aLimitedCallerGetsTheCatalogWithoutTheValuesOfDuplicates() {
+        try (ShardDriver shard = ShardDriver.of(build(SCHEMA), 1)) {
+            call(shard, new Fill("a", 0, 2, 5));
+            shard.upgrade(2);
+            Bytes describe = new Reserved.Describe().encode();
+            Reserved.Description full = Reserved.Description.CODEC.decode(shard.query(describe));
+            Bytes limited = shard.query(build(SCHEMA).get().queryForLimitedCaller(describe));
+
+            assertThat(full.unready().get(0).duplicates()).isNotEmpty();
+            assertThat(Reserved.Description.CODEC.decode(limited))
+                    .isEqualTo(new Reserved.Description(full.catalog(), List.of()));
+        }
+    }
+
     static Stream<Arguments> badFunctions() {
         UnaryOperator<Item> refuses = it -> {
             throw new Refusal("no");
