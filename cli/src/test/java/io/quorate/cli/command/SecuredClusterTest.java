@@ -70,8 +70,10 @@ class SecuredClusterTest {
         AUDIT.addAppender(RECORDER);
         AUDIT.setLevel(Level.INFO);
         credentials = TrialCredentials.make(directory.resolve("tls"), "n1,n2,n3,n4,n5");
-        credentials.setPolicy(policyOf("n1, n2, n3"));
-        nodes = LocalCluster.daemons(directory);
+        credentials.setPolicy(policyOf("n1, n2, n3")
+                + CommandRun.run("certs token writer --role writer --save " + credentials.file("rotated.token"))
+                        .out());
+        nodes = LocalCluster.daemons(directory, node -> new Guests()).withHttp();
         nodes.start(1, credentials.settings("n1"));
         second = nodes.start(2, credentials.settings("n2")).node().access();
         nodes.start(3, credentials.settings("n3").replace("accessFile", "# accessFile"));
@@ -133,6 +135,21 @@ class SecuredClusterTest {
             assertThat(run("reader", 3, "kv get " + shard + " early")).isEqualTo("1");
             assertThat(run("reader", 3, "kv get " + shard + " late --read-from secondary"))
                     .isEqualTo("2");
+        }
+    }
+
+    @Test
+    @Order(2)
+    void aHandlerKnowsItsCallerAndNoClientChoosesIt() throws Exception {
+        for (String engine : List.of("raft", "paxos")) {
+            String shard = "guests-" + engine;
+            run("operator", 1, "shards create " + shard + " --application guests --consensus " + engine);
+            CallerTrials trials = new CallerTrials(nodes, credentials, new ShardId(shard));
+            trials.everyInterfaceAndReplicaHasTheSameName();
+            trials.noClientChoosesItsName();
+            run("operator", 1, "verify " + shard);
+            run("operator", 1, "log tail " + shard);
+            run("operator", 1, "shards remove " + shard + " --yes");
         }
     }
 

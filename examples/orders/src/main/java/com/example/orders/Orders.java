@@ -1,8 +1,10 @@
 package com.example.orders;
 
+import io.quorate.tables.Caller;
 import io.quorate.tables.Index;
 import io.quorate.tables.Outbox;
 import io.quorate.tables.Page;
+import io.quorate.tables.Reads;
 import io.quorate.tables.Refusal;
 import io.quorate.tables.Request;
 import io.quorate.tables.Schema;
@@ -40,6 +42,8 @@ public final class Orders extends TableApplication {
 
     record OrdersOf(String customer, Optional<String> after) implements Call<Page<Order>> {}
 
+    record Count(String customer) implements Call<Long> {}
+
     record PaidSince(Instant time, Optional<String> after) implements Call<Page<Order>> {}
 
     static final Table<OrderKey, Order> ORDERS = Table.of("orders", OrderKey.class, Order.class);
@@ -54,6 +58,7 @@ public final class Orders extends TableApplication {
             .command(Cancel.class, (it, state) -> close(state, it.customer(), it.number(), Status.CANCELLED))
             .timer(Expire.class, (it, state) -> close(state, it.customer(), it.number(), Status.EXPIRED))
             .query(OrdersOf.class, (it, state) -> state.page(ORDERS.where(it.customer()), it.after(), 20))
+            .query(Count.class, Orders::count)
             .version(2)
             .added(Order.class, "paidAt")
             .index(BY_PAYMENT)
@@ -77,6 +82,14 @@ public final class Orders extends TableApplication {
         state.insert(ORDERS, order);
         state.schedule(ORDERS, new OrderKey(customer, number), Duration.ofMinutes(15), new Expire(customer, number));
         return order;
+    }
+
+    private static long count(Count count, Reads state) {
+        Caller caller = state.caller();
+        if (!caller.is(count.customer()) && !caller.is("support")) {
+            throw new Refusal(caller + " may not count the orders of " + count.customer());
+        }
+        return state.count(ORDERS.where(count.customer()));
     }
 
     private static Order pay(Pay pay, Writes state) {

@@ -4,6 +4,7 @@ import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
 import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.client.concurrent.Completions;
@@ -93,7 +94,7 @@ final class ApplicationApi {
                 shard.isGossip() ? ReadConsistency.EVENTUAL : DataOptions.consistency(shard, call);
         ReadPreference preference = shard.isGossip() ? ReadPreference.PRIMARY : DataOptions.preference(consistency);
         return shard.client()
-                .query(call.body(), consistency, preference)
+                .query(CallerQuery.anonymous(call.body()), consistency, preference)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         Completions.cause(failure) instanceof IllegalArgumentException malformed
                                 ? malformed(shard, call, malformed.getMessage(), "queries")

@@ -164,7 +164,7 @@ final class ClusterGateway implements AutoCloseable {
 
     /** Finds a shard on which the caller's role was checked. */
     CompletableFuture<ShardTarget> target(ShardId id, HttpCall call) {
-        return target(id, call.executor());
+        return target(id, call.executor()).thenApply(shard -> shard.withCallerOf(call));
     }
 
     private CompletableFuture<ShardTarget> target(ShardId id, Executor executor) {

@@ -3,9 +3,12 @@ package io.quorate.server.api;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpRoute;
+import io.quorate.statemachine.access.CallerNames;
+import io.quorate.statemachine.client.ClientWorkers;
 import io.quorate.statemachine.client.RoutedHandle;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
@@ -20,6 +23,18 @@ import java.util.Optional;
 record ShardTarget(ClusterGateway cluster, ShardDescriptor descriptor, ShardClient client, Optional<Route> route) {
     ShardTarget through(Route taken) {
         return new ShardTarget(cluster, descriptor, client, Optional.of(taken));
+    }
+
+    /** Returns the shard with a client that passes the request's caller on. The built-in applications and gossip shards take none. */
+    ShardTarget withCallerOf(HttpCall call) {
+        boolean builtIn = descriptor.application().equals(KvApplication.NAME)
+                || descriptor.application().equals(LogApplication.NAME);
+        return builtIn || isGossip()
+                ? this
+                : CallerNames.of(call.caller())
+                        .map(name ->
+                                new ShardTarget(cluster, descriptor, ClientWorkers.forwardedFor(client, name), route))
+                        .orElse(this);
     }
 
     ShardId id() {

@@ -49,6 +49,15 @@ final class CommandContext {
         return context;
     }
 
+    Caller caller() {
+        if (ofMessage) {
+            return Caller.MESSAGE;
+        }
+        return entry.record().timer().isPresent()
+                ? Caller.TIMER
+                : Caller.client(entry.record().caller());
+    }
+
     long revision(StateTransaction transaction) {
         if (revision == 0) {
             revision = Revisions.of(entry, transaction);

@@ -34,7 +34,10 @@ public sealed class Reads permits Writes {
     /** Empty for a query on all shards, which may ask for any key. */
     private final Optional<KeyUse> keys;
 
-    Reads(Layout layout, StateView view, boolean blank, Optional<KeyUse> keys) {
+    private final Caller caller;
+
+    Reads(Layout layout, StateView view, boolean blank, Optional<KeyUse> keys, Caller caller) {
+        this.caller = caller;
         this.keys = keys;
         this.layout = layout;
         this.view = view;
@@ -44,6 +47,11 @@ public sealed class Reads permits Writes {
     /** Returns the shard's version of the schema. Where a new version changes a rule, the handler keeps the old rule for the old version. */
     public int version() {
         return layout.version();
+    }
+
+    /** Returns what has sent this request. */
+    public Caller caller() {
+        return caller;
     }
 
     /** Returns the row that has a key. */

@@ -1,5 +1,6 @@
 package io.quorate.tables;
 
+import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.access.NamedRequests;
 import io.quorate.statemachine.access.Permission;
 import io.quorate.statemachine.app.Application;
@@ -337,7 +338,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
     @Internal
     @Override
     public final Optional<String> nameForMetrics(Bytes request) {
-        return HandlerTimes.nameOf(schema.newest(), request);
+        return HandlerTimes.nameOf(schema.newest(), CallerQuery.anonymous(request));
     }
 
     private KeyUse keyUse(Handler<?, ?> handler, Bytes encoded, Request<?> request) {
@@ -352,20 +353,22 @@ public class TableApplication implements Application, Inspectable, MessageSender
     }
 
     @Override
-    public final Bytes query(Bytes query, StateView view) {
+    public final Bytes query(Bytes named, StateView view) {
+        Caller caller = Caller.client(CallerQuery.callerOf(named));
+        Bytes query = CallerQuery.anonymous(named);
         Optional<ShapedQuery> shaped = ShapedQuery.decode(query);
         if (shaped.isEmpty()) {
-            return answer(query, view, false);
+            return answer(query, view, false, caller);
         }
         Bytes inner = shaped.get().query();
         return schema.newest()
                 .query(requestName(new TupleReader(inner)))
                 .mismatch(shaped.get().shapes())
                 .map(refusal -> QueryAnswers.of(refusal, true))
-                .orElseGet(() -> answer(inner, view, true));
+                .orElseGet(() -> answer(inner, view, true, caller));
     }
 
-    private Bytes answer(Bytes query, StateView view, boolean libraryCodes) {
+    private Bytes answer(Bytes query, StateView view, boolean libraryCodes, Caller caller) {
         Optional<Layout> stored = StoredCatalog.read(schema, view);
         // A shard without a catalog is empty. It is at version 1, or will store its catalog in a moment.
         Layout layout = stored.orElseGet(() -> schema.layout(schema.oldestVersion()));
@@ -396,7 +399,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
             return QueryAnswers.of(times.run(
                     handler,
                     Source.QUERY,
-                    () -> handler.run(request, new Reads(layout, view, stored.isEmpty(), keys))));
+                    () -> handler.run(request, new Reads(layout, view, stored.isEmpty(), keys, caller))));
         } catch (Refusal refusal) {
             return QueryAnswers.of(refusal, libraryCodes);
         }
@@ -432,7 +435,8 @@ public class TableApplication implements Application, Inspectable, MessageSender
     }
 
     @Override
-    public final List<Bytes> routingKeysOfQuery(Bytes query) {
+    public final List<Bytes> routingKeysOfQuery(Bytes named) {
+        Bytes query = CallerQuery.anonymous(named);
         return routingKeys(ShapedQuery.decode(query).map(ShapedQuery::query).orElse(query), true);
     }
 

@@ -49,7 +49,7 @@ public final class Writes extends Reads {
     private int events;
 
     Writes(Layout layout, CommandContext context, StateTransaction transaction, KeyUse keys, EmitTimes emitTimes) {
-        super(layout, transaction, false, Optional.of(keys));
+        super(layout, transaction, false, Optional.of(keys), context.caller());
         this.context = context;
         this.entry = context.entry;
         this.emitTimes = emitTimes;

@@ -85,6 +85,7 @@ public final class BatchSequencer {
         this.numbering = system.numbering();
         this.applied = applied.value();
         this.clusterTimeMillis = clusterTimeMillis;
+        sessions.useOwnersIf(() -> versions.current().featureLevel() >= VersionSupport.SERVICES);
     }
 
     /** Sets the test of whether a {@link LogRecord#timer} has neither fired nor been cancelled. */
@@ -416,7 +417,7 @@ public final class BatchSequencer {
         if (payload.length() != Long.BYTES) {
             return ApplyResult.refusal("session open without a time to live");
         }
-        sessions.open(entry.lsn().value(), payload.longAt(0), clusterTimeMillis);
+        sessions.open(entry.lsn().value(), payload.longAt(0), clusterTimeMillis, entry.record());
         return ApplyResult.OK;
     }
 

@@ -22,14 +22,16 @@ import java.util.TreeMap;
  * <pre>
  * offset size  big-endian
  *      0    4  magic "QSES"
- *      4    1  version, 1
- *      5    3  reserved, 0; else refused
+ *      4    1  version: 1, or from feature level 13 on 2, with an owner
+ *      5    1  reserved, 0; else refused
+ *      6    2  bytes of the owner's name; 0 in version 1, and for an anonymous owner
  *      8    8  writer
  *     16    8  time to live in milliseconds, from 1
  *     24    8  cluster time of its last activity
  *     32    8  low water
  *     40    4  number of runs
  *     44    .  runs, by first sequence: u64 first sequence, u64 LSN of it, u32 sequences, u8 refused, u32 length and value
+ *      .    .  the owner's name in UTF-8
  *   last    4  CRC32C of all before
  * </pre>
  */
@@ -39,6 +41,8 @@ final class WriterSession {
 
     private static final int MAGIC = 0x51534553;
     private static final int VERSION_AND_RESERVED = 1 << 24;
+    private static final int OWNED_VERSION = 2 << 24;
+    private static final int NAME_BYTES_MASK = 0xffff;
     private static final int HEADER_BYTES = 44;
     private static final int RUN_HEADER_BYTES = 25;
     private static final int CRC_BYTES = 4;
@@ -84,10 +88,21 @@ final class WriterSession {
     private int remembered;
     private long bytes;
 
+    /** The only caller that may use it, where the empty name is the anonymous one. It has none below feature level 13. */
+    private Optional<String> owner = Optional.empty();
+
     WriterSession(long writer, long ttlMillis, long nowMillis) {
         this.writer = writer;
         this.ttlMillis = ttlMillis;
         this.lastActiveMillis = nowMillis;
+    }
+
+    /** Returns true if the session is this caller's. One from before feature level 13 goes to the first caller that uses it afterwards. */
+    boolean claim(String caller) {
+        if (owner.isEmpty()) {
+            owner = Optional.of(caller);
+        }
+        return owner.get().equals(caller);
     }
 
     long expiresAtMillis() {
@@ -178,17 +193,19 @@ final class WriterSession {
     }
 
     Bytes encode() {
-        int size = HEADER_BYTES + CRC_BYTES;
+        Bytes name = Bytes.utf8(owner.orElse(""));
+        int size = HEADER_BYTES + name.length() + CRC_BYTES;
         for (Run run : runs.values()) {
             size = Math.addExact(size, RUN_HEADER_BYTES + run.result.value().length());
         }
-        Encoder out = new Encoder(size).i32(MAGIC).i32(VERSION_AND_RESERVED).u64(writer);
+        int version = owner.isPresent() ? OWNED_VERSION | name.length() : VERSION_AND_RESERVED;
+        Encoder out = new Encoder(size).i32(MAGIC).i32(version).u64(writer);
         out.u64(ttlMillis).u64(lastActiveMillis).u64(lowWater).i32(runs.size());
         for (Run run : runs.values()) {
             out.u64(run.first).u64(run.lsn).i32(run.count);
             out.flag(run.result.refused()).bytes32(run.result.value());
         }
-        return out.checksum().toBytes();
+        return out.raw(name).checksum().toBytes();
     }
 
     /** @throws CorruptFormatException if the bytes are not the intact stored form of this writer, of a known version */
@@ -196,7 +213,8 @@ final class WriterSession {
         int end = stored.length() - CRC_BYTES;
         check(end >= HEADER_BYTES, writer, "has " + stored.length() + " bytes, its header alone has " + HEADER_BYTES);
         check(stored.intAt(0) == MAGIC, writer, "begins with " + Integer.toHexString(stored.intAt(0)));
-        check(stored.intAt(4) == VERSION_AND_RESERVED, writer, "is of unknown version " + stored.at(4));
+        boolean owned = (stored.intAt(4) & ~NAME_BYTES_MASK) == OWNED_VERSION;
+        check(owned || stored.intAt(4) == VERSION_AND_RESERVED, writer, "is of unknown version " + stored.at(4));
         check(stored.intAt(end) == stored.crc32c(0, end), writer, "has a wrong checksum");
         check(stored.longAt(8) == writer, writer, "is that of writer " + stored.longAt(8));
         check(stored.longAt(16) >= 1, writer, "has time to live " + stored.longAt(16));
@@ -208,7 +226,11 @@ final class WriterSession {
             check(end - at >= RUN_HEADER_BYTES, writer, "ends before its last run");
             at = session.decodeRun(stored, at, end);
         }
-        check(at == end, writer, "has " + (end - at) + " bytes after its last run");
+        int nameBytes = stored.intAt(4) & NAME_BYTES_MASK;
+        check(at + nameBytes == end, writer, "has " + (end - at) + " bytes after its last run");
+        if (owned) {
+            session.claim(stored.slice(at, nameBytes).utf8());
+        }
         return session;
     }
 

@@ -16,10 +16,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /**
  * All writer sessions of a shard. Exactly-once for retries: a record of a live session is new once, afterwards it is answered
- * from memory; a record of an unknown session is refused. State is a function of the committed log only.
+ * from memory; a record of an unknown session is refused. From feature level 13 on, so is one of another caller's session.
+ * State is a function of the committed log only.
  *
  * <p>Not thread-safe: owned by the thread that applies.
  */
@@ -48,8 +50,20 @@ public final class WriterSessions {
     /** Invariant: the sum of what all sessions remember. */
     private long totalBytes;
 
+    private BooleanSupplier hasOwners = () -> false;
+
     public WriterSessions(SessionLimits limits) {
         this.limits = limits;
+    }
+
+    /** Sets the test of whether the log's feature level ties each session to one caller. */
+    void useOwnersIf(BooleanSupplier inForce) {
+        hasOwners = inForce;
+    }
+
+    /** A session's id is easy to guess, and with it another caller could read, forget or replace its answers. */
+    private boolean isOwn(WriterSession session, LogRecord record) {
+        return !hasOwners.getAsBoolean() || session.claim(record.directCaller().orElse(""));
     }
 
     public int size() {
@@ -92,7 +106,7 @@ public final class WriterSessions {
             return Optional.empty();
         }
         Entry entry = sessions.get(record.writer());
-        if (entry == null) {
+        if (entry == null || !isOwn(entry.session, record)) {
             return refuse(RejectReason.SESSION_EXPIRED, "writer session " + record.writer() + " is unknown or expired");
         }
         WriterSession session = noteActivity(entry, record, nowMillis);
@@ -130,7 +144,7 @@ public final class WriterSessions {
         WriterSession session = noteActivity(entry, record, nowMillis);
         boolean isNew = record.sequence() > session.lowWater()
                 && session.find(record.sequence()).isEmpty();
-        if (!isNew || !hasRoom(session)) {
+        if (!isNew || !hasRoom(session) || !isOwn(session, record)) {
             close(record.writer());
         }
     }
@@ -179,9 +193,13 @@ public final class WriterSessions {
         return sessions.size() >= limits.maxSessions();
     }
 
-    void open(long writer, long ttlMillis, long nowMillis) {
+    void open(long writer, long ttlMillis, long nowMillis, LogRecord opening) {
         long ttl = Math.max(1, Math.min(ttlMillis, limits.maxTtlMillis()));
-        add(writer, new WriterSession(writer, ttl, nowMillis));
+        WriterSession session = new WriterSession(writer, ttl, nowMillis);
+        if (hasOwners.getAsBoolean()) {
+            session.claim(opening.directCaller().orElse(""));
+        }
+        add(writer, session);
         dirty.add(writer);
     }
 

@@ -4,7 +4,7 @@ import io.quorate.topology.api.Stable;
 
 /**
  * A writer's name for one append, with which any client can repeat it safely. All writers of a shard share one space of keys, so use a
- * random UUID or an id of the operation that is unique in the shard.
+ * random UUID or an id of the operation that is unique in the shard. In a shard of tables, only the same caller can repeat it.
  *
  * @param value 1 to 255 printable ASCII characters; case matters
  */

@@ -10,7 +10,8 @@ import java.util.UUID;
 
 /**
  * What a writer submits: one command with the writer's session and sequence, in its encoded form. The bytes that the client
- * made are the bytes that every replica checks before applying: the checksum travels end to end and is never recomputed.
+ * made are the bytes that every replica checks before applying: the checksum travels end to end. Only a leader that adds or
+ * removes the name of the caller computes it again.
  *
  * <pre>
  * offset size  big-endian
@@ -18,17 +19,20 @@ import java.util.UUID;
  *      4    4  CRC32C of bytes 8 to length
  *      8    1  version, 1
  *      9    1  kind ({@link EntryKind})
- *     10    2  flags: 1 for a fence, 4 for an idempotency key, their sum, 0, or 2 for a timer; other values are refused
+ *     10    2  flags: 1 for a fence, 4 for an idempotency key, their sum, 0, or 2 for a timer; plus 8 for a caller, or 24 if a node has
+ *              passed that caller on; other values are refused
  *     12    4  window: sequence - lowWater, unsigned
  *     16    8  writer, 0 for none
  *     24    8  sequence, from 1 with a writer, 0 without
  *     32   28  only with a fence: 16 bytes group, u32 timeline, u64 epoch
  *     32   16  only with a timer: u64 due time, u64 serial number
  *      .   16  only with an idempotency key: its digest
+ *      .    .  only with a caller: u16 length, and its name in UTF-8
  *      .    .  payload
  * </pre>
  *
- * <p>Only records of kind {@link EntryKind#USER} have flags, from feature level 9 on.
+ * <p>Only records of kind {@link EntryKind#USER} have conditions, from feature level 9 on. They and the records of sessions have a caller
+ * from level 13 on.
  *
  * <p>lowWater: the writer has had the answers to all its sequences up to this one, so replicas may forget them.
  */
@@ -48,6 +52,9 @@ public final class LogRecord {
     private static final int FENCED = 1;
     private static final int TIMER = 2;
     private static final int KEYED = 4;
+    private static final int CONDITIONS = FENCED | TIMER | KEYED;
+    private static final int CALLER = 8;
+    private static final int FORWARDED = 16;
     private static final int TIMER_BYTES = 16;
 
     private final Bytes encoded;
@@ -157,18 +164,41 @@ public final class LogRecord {
         }
         int versionKindFlags = bytes.intAt(offset + 8);
         int flags = versionKindFlags & 0xffff;
-        boolean isUsers = (versionKindFlags >>> 16 & 0xff) == EntryKind.USER.code();
-        boolean knownFlags = flags == 0 || isUsers && (flags == TIMER || (flags & ~(FENCED | KEYED)) == 0);
+        boolean knownFlags = flags == 0 || areKnown(flags, versionKindFlags >>> 16 & 0xff);
         if (versionKindFlags >>> 24 != VERSION || !knownFlags) {
             throw new CorruptFormatException("record at byte " + offset + ": version " + (versionKindFlags >>> 24)
                     + ", flags " + flags + "; this build knows version " + VERSION
-                    + ", with flags 1, 2, 4 or 5 for an application's command");
+                    + ", with flags 1, 2, 4 or 5 for an application's command, and 8 or 24 more for its caller");
         }
-        if (length < payloadAt(flags)) {
+        if (length < callerAt(flags) || (flags & CALLER) != 0 && !hasWholeName(bytes.slice(offset, length), flags)) {
             throw new CorruptFormatException(
                     "record at byte " + offset + ": length " + length + " is too short for flags " + flags);
         }
         return decodeNumbers(bytes.slice(offset, length), offset, EntryKind.ofCode(versionKindFlags >>> 16 & 0xff));
+    }
+
+    private static boolean areKnown(int flags, int kind) {
+        if (kind != EntryKind.USER.code()) {
+            return flags == CALLER && isOfSession(kind);
+        }
+        int rest = flags & ~(FENCED | KEYED);
+        return flags == TIMER || rest == 0 || rest == CALLER || rest == (CALLER | FORWARDED);
+    }
+
+    private static boolean isOfSession(int kind) {
+        return kind == EntryKind.SESSION_OPEN.code()
+                || kind == EntryKind.SESSION_TOUCH.code()
+                || kind == EntryKind.SESSION_CLOSE.code();
+    }
+
+    private static boolean hasWholeName(Bytes record, int flags) {
+        int room = record.length() - callerAt(flags) - Short.BYTES;
+        return room > 0 && nameLength(record, flags) > 0 && nameLength(record, flags) <= room;
+    }
+
+    private static int nameLength(Bytes record, int flags) {
+        int at = callerAt(flags);
+        return (record.at(at) & 0xff) << 8 | record.at(at + 1) & 0xff;
     }
 
     private static LogRecord decodeNumbers(Bytes encoded, int offset, EntryKind kind) {
@@ -215,12 +245,14 @@ public final class LogRecord {
 
     /** What the writer appended; shares the encoded bytes. */
     public Bytes payload() {
-        int at = payloadAt(encoded.at(FLAGS_AT));
+        int flags = encoded.at(FLAGS_AT);
+        int at = callerAt(flags) + ((flags & CALLER) == 0 ? 0 : Short.BYTES + nameLength(encoded, flags));
         return encoded.slice(at, encoded.length() - at);
     }
 
-    private static int payloadAt(int flags) {
-        return switch (flags) {
+    /** Returns the end of the conditions. */
+    private static int callerAt(int flags) {
+        return switch (flags & CONDITIONS) {
             case FENCED -> HEADER_BYTES + FENCE_BYTES;
             case TIMER -> HEADER_BYTES + TIMER_BYTES;
             case KEYED -> HEADER_BYTES + IdempotencyKey.DIGEST_BYTES;
@@ -270,7 +302,7 @@ public final class LogRecord {
 
     LogRecord withKeyDigest(Bytes digest) {
         int fenced = encoded.at(FLAGS_AT) & FENCED;
-        Bytes fence = encoded.slice(HEADER_BYTES, payloadAt(fenced) - HEADER_BYTES);
+        Bytes fence = encoded.slice(HEADER_BYTES, callerAt(fenced) - HEADER_BYTES);
         ByteBuffer both = ByteBuffer.allocate(fence.length() + digest.length())
                 .put(fence.buffer())
                 .put(digest.buffer());
@@ -282,12 +314,73 @@ public final class LogRecord {
         int flags = encoded.at(FLAGS_AT);
         return (flags & KEYED) == 0
                 ? Optional.empty()
-                : Optional.of(encoded.slice(payloadAt(flags & FENCED), IdempotencyKey.DIGEST_BYTES));
+                : Optional.of(encoded.slice(callerAt(flags & FENCED), IdempotencyKey.DIGEST_BYTES));
     }
 
     /** Returns true if it has a {@link #fence}, a {@link #timer} or a {@link #keyDigest}. */
     public boolean isConditional() {
-        return encoded.at(FLAGS_AT) != 0;
+        return (encoded.at(FLAGS_AT) & CONDITIONS) != 0;
+    }
+
+    /** Returns the name under which a node has authenticated the caller, if the record has one. */
+    @Internal
+    public Optional<String> caller() {
+        int flags = encoded.at(FLAGS_AT);
+        return (flags & CALLER) == 0
+                ? Optional.empty()
+                : Optional.of(encoded.slice(callerAt(flags) + Short.BYTES, nameLength(encoded, flags))
+                        .utf8());
+    }
+
+    /** Returns the caller, unless a node has passed it on and so has used a writer session of its own. */
+    @Internal
+    public Optional<String> directCaller() {
+        return (encoded.at(FLAGS_AT) & FORWARDED) == 0 ? caller() : Optional.empty();
+    }
+
+    /** Returns this record with another caller, or with none. Timers and the log's own records never have one. Set conditions first. */
+    @Internal
+    public LogRecord calledBy(Optional<String> name) {
+        if (name.isEmpty()) {
+            return (encoded.at(FLAGS_AT) & CALLER) == 0 ? this : withCaller(0, Bytes.EMPTY);
+        }
+        return withName(CALLER, name.get());
+    }
+
+    /** Returns this command as a node sends it for a caller of its HTTP API. */
+    @Internal
+    public LogRecord forwardedFor(String name) {
+        return withName(CALLER | FORWARDED, name);
+    }
+
+    private LogRecord withName(int flag, String name) {
+
+        return areKnown(encoded.at(FLAGS_AT) & CONDITIONS | flag, kind.code())
+                ? withCaller(flag, encodeName(name))
+                : this;
+    }
+
+    private static Bytes encodeName(String name) {
+        Bytes text = Bytes.utf8(name);
+        if (text.isEmpty() || text.length() > 0xffff) {
+            throw new IllegalArgumentException("the name of a caller has 1 to 65535 bytes, not " + text.length());
+        }
+        return Bytes.wrap(ByteBuffer.allocate(Short.BYTES + text.length())
+                .putShort((short) text.length())
+                .put(text.buffer())
+                .array());
+    }
+
+    private LogRecord withCaller(int flag, Bytes caller) {
+        int conditions = encoded.at(FLAGS_AT) & CONDITIONS;
+        int at = callerAt(conditions);
+        Bytes payload = payload();
+        byte[] bytes = allocate((long) at - HEADER_BYTES + caller.length() + payload.length());
+        bytes[FLAGS_AT] = (byte) (conditions | flag);
+        encoded.slice(HEADER_BYTES, at - HEADER_BYTES).copyTo(bytes, HEADER_BYTES);
+        caller.copyTo(bytes, at);
+        payload.copyTo(bytes, at + caller.length());
+        return finish(bytes, kind, new WriterId(writer), sequence, lowWater());
     }
 
     private LogRecord withCondition(int flag, Bytes condition) {
@@ -298,7 +391,7 @@ public final class LogRecord {
         byte[] bytes = allocate(condition.length() + payload.length());
         bytes[FLAGS_AT] = (byte) flag;
         condition.copyTo(bytes, HEADER_BYTES);
-        payload.copyTo(bytes, payloadAt(flag));
+        payload.copyTo(bytes, callerAt(flag));
         return finish(bytes, kind, new WriterId(writer), sequence, lowWater());
     }
 

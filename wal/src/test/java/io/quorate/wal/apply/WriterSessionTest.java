@@ -202,10 +202,10 @@ class WriterSessionTest {
                 .isThrownBy(() -> WriterSession.decode(8, stored))
                 .withMessageContaining("writer 8 is that of writer 9");
         byte[] newer = stored.toArray();
-        newer[4] = 2;
+        newer[4] = 3;
         assertThatExceptionOfType(CorruptFormatException.class)
                 .isThrownBy(() -> WriterSession.decode(9, Bytes.wrap(newer)))
-                .withMessageContaining("version 2");
+                .withMessageContaining("version 3");
     }
 
     private static void assertCorrupt(Bytes bytes) {

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.Optional;
+import java.util.UUID;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -79,7 +81,7 @@ class LogRecordTest {
 
     /** A flag makes the first bytes of the payload a condition, which random bytes seldom try. */
     @Property(tries = 200)
-    void decodesAnyFlagsToItselfOrRefusesThem(@ForAll("bytes") Bytes payload, @ForAll @IntRange(max = 8) int flags) {
+    void decodesAnyFlagsToItselfOrRefusesThem(@ForAll("bytes") Bytes payload, @ForAll @IntRange(max = 32) int flags) {
         assertDecodedToItselfOrRefused(LogRecord.sessionless(EntryKind.USER, payload), 11, (byte) flags);
     }
 
@@ -97,14 +99,37 @@ class LogRecordTest {
                     .or(() -> found.timer().map(plain::firedBy))
                     .orElse(plain);
             assertThat(found.keyDigest().map(rebuilt::withKeyDigest).orElse(rebuilt))
-                    .isEqualTo(found);
+                    .isEqualTo(found.calledBy(Optional.empty()));
         } catch (CorruptFormatException expected) {
             assertThat(expected).hasMessageContaining("record");
         }
     }
 
     @Test
+    void aCallerKeepsTheConditionsAndThePayload() {
+        FencingToken token = new FencingToken(new UUID(1, 2), 3, 4);
+        IdempotencyKey key = new IdempotencyKey("a");
+        LogRecord plain = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("x"));
+        LogRecord named = LogRecord.decode(
+                plain.fencedBy(token).keyedBy(key).forwardedFor("é".repeat(200)).encoded(), 0);
+
+        assertThat(named.caller()).contains("é".repeat(200));
+        assertThat(named.directCaller()).isEmpty();
+        assertThat(named.calledBy(Optional.of("ann")).directCaller()).contains("ann");
+        assertThat(named.fence()).contains(token);
+        assertThat(named.keyDigest()).contains(key.digest());
+        assertThat(named.payload()).isEqualTo(plain.payload());
+        assertThat(plain.calledBy(Optional.of("ann")).isConditional()).isFalse();
+        assertThat(plain.firedBy(Bytes.wrap(new byte[16]))
+                        .calledBy(Optional.of("ann"))
+                        .caller())
+                .isEmpty();
+    }
+
+    @Test
     void refusesUnknownVersionsFlagsAndKindsByName() {
+        assertRefused(11, 8, "too short for flags 8");
+        assertRefused(11, 16, "flags 16");
         assertRefused(8, 2, "version 2");
         assertRefused(10, 1, "flags 256");
         assertRefused(11, 3, "flags 3");

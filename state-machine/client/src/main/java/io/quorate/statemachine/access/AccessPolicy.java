@@ -93,7 +93,7 @@ public final class AccessPolicy {
                 .toList();
     }
 
-    private static Optional<String> commonName(X500Principal subject) {
+    static Optional<String> commonName(X500Principal subject) {
         try {
             List<Rdn> names = new LdapName(subject.getName())
                     .getRdns().stream()
@@ -239,7 +239,7 @@ public final class AccessPolicy {
                 throw new IllegalArgumentException(
                         "token '" + name + "' needs its SHA-256 hash as 64 hexadecimal digits, not the token itself");
             }
-            Caller caller = grant.heldBy("token " + name);
+            Caller caller = grant.heldBy(CallerNames.TOKEN + name);
             if (tokens.putIfAbsent(sha256.toLowerCase(Locale.ROOT), caller) != null) {
                 throw new IllegalArgumentException("the hash of token '" + name + "' is listed twice");
             }

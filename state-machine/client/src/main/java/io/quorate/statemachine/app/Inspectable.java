@@ -59,6 +59,11 @@ public interface Inspectable {
                 : (key, value) -> value;
     }
 
+    /** Returns true if an application gets the names of its callers, in its records and before its queries. */
+    static boolean knowsCallers(Application application) {
+        return application instanceof Inspectable;
+    }
+
     /** Is called in place of {@code apply} for an entry that an operator has skipped, from feature level 13 on. It runs no handler. */
     default void skipped(LogEntry entry, StateTransaction transaction) {}
 

@@ -26,6 +26,12 @@ public final class ClientWorkers {
         return ((ShardHandle) client.shard(shard)).direct();
     }
 
+    /** Returns a view of a {@link #direct} handle whose requests name a caller. A node believes that only of another node. */
+    public static ShardClient forwardedFor(ShardClient direct, String caller) {
+        DirectShard plain = (DirectShard) direct;
+        return new DirectShard(plain.shard(), plain.conditions().forwardedFor(caller));
+    }
+
     /** Call this before a request whose future is to be handed out. It may wait, and returns the refusal if there is no room. */
     public static Optional<Rejected> admitCallback(QuorateClient client, long deadlineNanos) {
         return client.loop().admitCallback(deadlineNanos);

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.client.core.AppendConditions;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
@@ -49,13 +50,17 @@ record DirectShard(ShardHandle shard, AppendConditions conditions) implements Sh
 
     @Override
     public CompletableFuture<QueryResult> query(Bytes query, ReadPreference preference, Duration timeout) {
-        return shard.ask(query, Optional.empty(), preference, timeout, new CompletableFuture<>());
+        return shard.ask(named(query), Optional.empty(), preference, timeout, new CompletableFuture<>());
     }
 
     @Override
     public CompletableFuture<QueryResult> query(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
-        return shard.ask(query, Optional.of(consistency), preference, timeout, new CompletableFuture<>());
+        return shard.ask(named(query), Optional.of(consistency), preference, timeout, new CompletableFuture<>());
+    }
+
+    private Bytes named(Bytes query) {
+        return conditions.caller().isEmpty() ? query : CallerQuery.as(conditions.caller(), query);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.client.net.ConnectionProblem;
@@ -11,7 +12,9 @@ import io.quorate.statemachine.client.wire.RequestCodec;
 import io.quorate.statemachine.client.wire.ResponseCodec;
 import io.quorate.statemachine.client.wire.ServerResponse;
 import io.quorate.statemachine.client.wire.WireMessage;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.LogRecord;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -168,10 +171,23 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
                         Optional.of(appends.get(0).life()),
                         appends.get(0).concern(),
                         timeoutMillis,
-                        appends.stream().map(Append::record).toList(),
+                        appends.stream().map(this::recordOf).toList(),
                         shard.isOrdered()),
                 appends.size(),
                 inFlight.bytes() - before);
+    }
+
+    /** A node of release 0.8 cannot read a caller's name, and its shards are below the feature level that has names. */
+    private boolean readsCallers() {
+        return welcome.orElseThrow().protocol() >= ClientRequest.Hello.CALLERS;
+    }
+
+    private LogRecord recordOf(Append append) {
+        return readsCallers() ? append.record() : append.record().calledBy(Optional.empty());
+    }
+
+    private Bytes bytesOf(Query query) {
+        return readsCallers() ? query.bytes() : CallerQuery.anonymous(query.bytes());
     }
 
     private void gather(ClientRequest request, int requests, long bytes) {
@@ -209,7 +225,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
                         shard.id(),
                         queries.get(0).consistency(life.isPresent()),
                         timeoutMillis,
-                        queries.stream().map(Query::bytes).toList(),
+                        queries.stream().map(this::bytesOf).toList(),
                         life),
                 queries.size(),
                 inFlight.bytes() - before);

@@ -78,7 +78,8 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
         this.shards = shards;
         this.limits = shards.limits();
         this.results = new ResultRoom(shards);
-        this.handler = new RequestHandler(shards, results, CallAccess.of(call), this::answer);
+        this.handler = new RequestHandler(
+                shards, results, new StreamCaller(CallAccess.of(call), InProcessCall.isEnd(call)), this::answer);
         call.sendHeaders(new Metadata());
         call.request(1);
     }

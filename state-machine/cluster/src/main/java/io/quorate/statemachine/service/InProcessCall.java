@@ -49,6 +49,10 @@ public final class InProcessCall extends ClientCall<WireMessage, WireMessage> {
         };
     }
 
+    static boolean isEnd(ServerCall<?, ?> call) {
+        return call instanceof InProcessCall.ServerEnd;
+    }
+
     @Override
     public void start(Listener<WireMessage> listener, Metadata headers) {
         client = listener;

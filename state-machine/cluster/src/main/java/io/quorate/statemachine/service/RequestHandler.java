@@ -48,6 +48,7 @@ final class RequestHandler {
     private final ServedShards served;
     private final ResultRoom results;
     private final Optional<CallAccess> access;
+    private final StreamCaller caller;
     private final Consumer<Answer> answers;
     /** Why nothing of this stream can be served; empty if it can. */
     private Optional<String> wrongCluster = Optional.empty();
@@ -57,8 +58,9 @@ final class RequestHandler {
 
     private UUID lastGroup;
 
-    RequestHandler(ServedShards served, ResultRoom results, Optional<CallAccess> access, Consumer<Answer> answers) {
-        this.access = access;
+    RequestHandler(ServedShards served, ResultRoom results, StreamCaller caller, Consumer<Answer> answers) {
+        this.caller = caller;
+        this.access = caller.access();
         this.served = served;
         this.answers = answers;
         this.results = results;
@@ -117,6 +119,7 @@ final class RequestHandler {
     }
 
     private void handleHello(Hello hello) {
+        caller.greeted(hello);
         ServedNode identity = served.identity();
         wrongCluster = hello.cluster()
                 .filter(wanted -> !wanted.equals(identity.cluster()))
@@ -126,7 +129,7 @@ final class RequestHandler {
         ready(
                 0,
                 new Welcome(
-                        Hello.PROTOCOL,
+                        Math.min(Hello.PROTOCOL, hello.protocol()),
                         identity.cluster(),
                         identity.self(),
                         limits.maxRequests(),
@@ -283,7 +286,7 @@ final class RequestHandler {
                     appendTranslated(shard, group, pending);
                 } else {
                     shard.appendAll(
-                            group.records(),
+                            caller.records(group.records(), shard.knowsCallers()),
                             group.concern(),
                             Duration.ofMillis(group.timeoutMillis()),
                             group.ordered(),
@@ -313,12 +316,13 @@ final class RequestHandler {
     }
 
     /** Rejects the records that cannot be translated, and appends the others. */
-    private static void appendTranslated(ManagedShard shard, AppendGroup group, AppendAnswers pending) {
+    private void appendTranslated(ManagedShard shard, AppendGroup group, AppendAnswers pending) {
+        List<LogRecord> anonymous = caller.records(group.records(), false);
         List<LogRecord> records = new ArrayList<>(group.records().size());
         int[] positions = new int[group.records().size()];
         for (int position = 0; position < positions.length; position++) {
             try {
-                records.add(KvTranslation.record(group.records().get(position)));
+                records.add(KvTranslation.record(anonymous.get(position)));
                 positions[records.size() - 1] = position;
             } catch (IllegalArgumentException refused) {
                 pending.completed(position, new Rejected(RejectReason.INVALID, refused.getMessage()));
@@ -363,7 +367,11 @@ final class RequestHandler {
                 Optional<Bytes> permitted =
                         limits.isPresent() ? limits.get().screen(id, query, shard) : Optional.of(query);
                 if (permitted.isPresent()) {
-                    query(new PendingQuery(id, query.length(), shard), permitted.get(), group, timeout);
+                    query(
+                            new PendingQuery(id, query.length(), shard),
+                            caller.query(permitted.get(), shard.knowsCallers()),
+                            group,
+                            timeout);
                 }
             }
             id++;

@@ -225,6 +225,11 @@ final class TestShard implements ManagedShard, AutoCloseable {
     }
 
     @Override
+    public boolean knowsCallers() {
+        return false;
+    }
+
+    @Override
     public ShardShipping shipping() {
         throw new UnsupportedOperationException();
     }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.raft.compat.RatisCompatibility;
 import io.quorate.statemachine.raft.storage.GroupLogs;
@@ -250,7 +251,7 @@ public final class QuorateStateMachine extends RatisStateMachineAdapter {
     @Internal
     @Override
     public CompletableFuture<Message> query(Message request) {
-        Bytes query = Bytes.wrap(request.getContent().asReadOnlyByteBuffer());
+        Bytes query = CallerQuery.anonymous(Bytes.wrap(request.getContent().asReadOnlyByteBuffer()));
         try {
             return CompletableFuture.completedFuture(Message.valueOf(UnsafeByteOperations.unsafeWrap(
                     state().reader().query(query).value().buffer())));

@@ -212,6 +212,13 @@ final class DrivenLeader implements AutoCloseable {
         return List.copyOf(timers.values());
     }
 
+    static void checkVersion(Application application, int lowest, int version) {
+        if (version < lowest || version > application.version()) {
+            throw new IllegalArgumentException(
+                    "apply version " + version + " is not between " + lowest + " and " + application.version());
+        }
+    }
+
     static LogRecord raise(int applyVersion) {
         return LogRecord.sessionless(
                 EntryKind.VERSIONS, DrivenReplica.versions(applyVersion).encode());

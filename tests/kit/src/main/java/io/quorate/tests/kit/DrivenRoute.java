@@ -1,5 +1,7 @@
 package io.quorate.tests.kit;
 
+import io.quorate.statemachine.access.CallerQuery;
+import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.QueryResult;
@@ -9,7 +11,9 @@ import io.quorate.statemachine.store.replica.ReplicaStateMachine;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.IdempotencyKey;
+import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -27,9 +31,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Reaches the shards that came from a {@link ShardDriver}, as a router does. Each call has taken effect when it returns. */
-record DrivenRoute(ShardDriver root) implements ShardSet {
+record DrivenRoute(ShardDriver root, Optional<String> caller) implements ShardSet {
     private static final int MAX_ROUNDS = 10_000;
     private static final int MAX_STEPS = 100_000;
+
+    DrivenRoute {
+        if (caller.equals(Optional.of(""))) {
+            throw new IllegalArgumentException("the name of a caller is empty; use route() for an anonymous one");
+        }
+    }
+
+    DrivenRoute(ShardDriver root) {
+        this(root, Optional.empty());
+    }
 
     /** The shard of the first key gets the request, and rejects it if the application names keys that it lacks. */
     @Override
@@ -38,7 +52,7 @@ record DrivenRoute(ShardDriver root) implements ShardSet {
             throw new IllegalArgumentException("a route needs at least one key to find a shard");
         }
         Bytes first = List.copyOf(keys).get(0);
-        return new Handle(() -> ownerOf(first), Optional.empty());
+        return new Handle(() -> ownerOf(first), Optional.empty(), caller);
     }
 
     /** If no shard owns the key, as after a trim, the first one refuses it. */
@@ -54,7 +68,8 @@ record DrivenRoute(ShardDriver root) implements ShardSet {
     public <T> CompletableFuture<Map<ShardId, T>> readAll(Function<ShardClient, CompletableFuture<T>> read) {
         Map<ShardId, CompletableFuture<T>> answers = new LinkedHashMap<>();
         root.serving()
-                .forEach(shard -> answers.put(shard.shard(), read.apply(new Handle(() -> shard, Optional.empty()))));
+                .forEach(shard ->
+                        answers.put(shard.shard(), read.apply(new Handle(() -> shard, Optional.empty(), caller))));
         return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> {
                     Map<ShardId, T> values = new LinkedHashMap<>();
@@ -114,7 +129,13 @@ record DrivenRoute(ShardDriver root) implements ShardSet {
                 : receiver.append(command);
     }
 
-    private record Handle(Supplier<ShardDriver> shard, Optional<IdempotencyKey> key) implements ShardClient {
+    private record Handle(Supplier<ShardDriver> shard, Optional<IdempotencyKey> key, Optional<String> caller)
+            implements ShardClient {
+        private Optional<String> callerAt(ShardDriver driver) {
+            return caller.filter(
+                    any -> Inspectable.knowsCallers(driver.leader().replica().application()));
+        }
+
         @Override
         public ShardId id() {
             return shard.get().shard();
@@ -127,7 +148,7 @@ record DrivenRoute(ShardDriver root) implements ShardSet {
 
         @Override
         public ShardClient idempotent(IdempotencyKey other) {
-            return new Handle(shard, Optional.of(other));
+            return new Handle(shard, Optional.of(other), caller);
         }
 
         @Override
@@ -137,15 +158,16 @@ record DrivenRoute(ShardDriver root) implements ShardSet {
                 return CompletableFuture.completedFuture(
                         new AppendOutcome.Rejected(RejectReason.STANDBY, "shard " + id() + " was split"));
             }
+            LogRecord record = LogRecord.sessionless(EntryKind.USER, command);
             return CompletableFuture.completedFuture(
-                    key.isPresent() ? driver.append(command, key.get()) : driver.append(command));
+                    driver.append(key.map(record::keyedBy).orElse(record).calledBy(callerAt(driver))));
         }
 
         @Override
         public CompletableFuture<QueryResult> query(
                 Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
             try {
-                Bytes value = shard.get().query(query);
+                Bytes value = shard.get().query(CallerQuery.as(callerAt(shard.get()), query));
                 ReplicaStateMachine machine = shard.get().leader().replica().machine();
                 Lsn applied = machine.position().lsn();
                 return CompletableFuture.completedFuture(

@@ -106,7 +106,7 @@ public final class ShardDriver implements AutoCloseable {
             Optional<Integer> version) {
         Application first = Objects.requireNonNull(build.get(), "the supplier returned null");
         int applyVersion = version.orElse(first.version());
-        checkVersion(first, first.oldestVersion(), applyVersion);
+        DrivenLeader.checkVersion(first, first.oldestVersion(), applyVersion);
         DrivenReplica.Site site =
                 new DrivenReplica.Site(new ShardId(first.name()), stores, directory, UnaryOperator.identity());
         ShardDriver driver =
@@ -117,13 +117,6 @@ public final class ShardDriver implements AutoCloseable {
         } catch (RuntimeException | Error e) {
             driver.close();
             throw e;
-        }
-    }
-
-    private static void checkVersion(Application application, int lowest, int version) {
-        if (version < lowest || version > application.version()) {
-            throw new IllegalArgumentException(
-                    "apply version " + version + " is not between " + lowest + " and " + application.version());
         }
     }
 
@@ -142,7 +135,7 @@ public final class ShardDriver implements AutoCloseable {
         return append(LogRecord.sessionless(EntryKind.USER, command).keyedBy(key));
     }
 
-    private AppendOutcome append(LogRecord record) {
+    AppendOutcome append(LogRecord record) {
         checkServing();
         return leader.rejection(record)
                 .map(AppendOutcome.class::cast)
@@ -194,6 +187,12 @@ public final class ShardDriver implements AutoCloseable {
     /** Returns a route to this shard that follows its splits, as a {@code Router} does: {@code TableClient.of(SCHEMA, driver.route())}. */
     public ShardSet route() {
         return new DrivenRoute(this);
+    }
+
+    /** Returns the same route for a caller that a node has authenticated under this name. Other calls to the driver are anonymous. */
+    public ShardSet routeAs(String caller) {
+
+        return new DrivenRoute(this, Optional.of(caller));
     }
 
     /**
@@ -336,7 +335,7 @@ public final class ShardDriver implements AutoCloseable {
 
     /** Only raises the apply version, so that a test can put commands, crashes and splits between the calls of {@link #migrateStep}. */
     public void beginUpgrade(int applyVersion) {
-        checkVersion(leader.replica().application(), applyVersion(), applyVersion);
+        DrivenLeader.checkVersion(leader.replica().application(), applyVersion(), applyVersion);
         run(() -> leader.commitOwn(DrivenLeader.raise(applyVersion)));
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client.core;
 
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogRecord;
@@ -10,25 +11,34 @@ import java.util.Optional;
  *
  * @param fence the leadership during which it may take effect
  * @param key a key that the shard must not know yet
+ * @param caller the caller for which a node sends it
  */
-public record AppendConditions(Optional<FencingToken> fence, Optional<IdempotencyKey> key) {
-    public static final AppendConditions NONE = new AppendConditions(Optional.empty(), Optional.empty());
+public record AppendConditions(Optional<FencingToken> fence, Optional<IdempotencyKey> key, Optional<String> caller) {
+    public static final AppendConditions NONE =
+            new AppendConditions(Optional.empty(), Optional.empty(), Optional.empty());
 
     public AppendConditions with(FencingToken token) {
-        return new AppendConditions(Optional.of(token), key);
+        return new AppendConditions(Optional.of(token), key, caller);
     }
 
     public AppendConditions with(IdempotencyKey other) {
-        return new AppendConditions(fence, Optional.of(other));
+        return new AppendConditions(fence, Optional.of(other), caller);
+    }
+
+    public AppendConditions forwardedFor(String name) {
+        return new AppendConditions(fence, key, Optional.of(name));
     }
 
     /** Returns the bytes that {@link #addTo} adds. */
     int length() {
-        return (fence.isPresent() ? LogRecord.FENCE_BYTES : 0) + (key.isPresent() ? IdempotencyKey.DIGEST_BYTES : 0);
+        return (fence.isPresent() ? LogRecord.FENCE_BYTES : 0)
+                + (key.isPresent() ? IdempotencyKey.DIGEST_BYTES : 0)
+                + (caller.isPresent() ? Short.BYTES + Bytes.utf8(caller.get()).length() : 0);
     }
 
     LogRecord addTo(LogRecord record) {
         LogRecord fenced = fence.map(record::fencedBy).orElse(record);
-        return key.map(fenced::keyedBy).orElse(fenced);
+        LogRecord keyed = key.map(fenced::keyedBy).orElse(fenced);
+        return caller.map(keyed::forwardedFor).orElse(keyed);
     }
 }

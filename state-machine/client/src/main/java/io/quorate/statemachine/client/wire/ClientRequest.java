@@ -23,8 +23,14 @@ public sealed interface ClientRequest {
      * @param cluster cluster that it means; empty to take any
      */
     record Hello(int protocol, Optional<ClusterId> cluster) implements ClientRequest {
-        /** The version that this build speaks. It is also the oldest that it accepts. */
-        public static final int PROTOCOL = 6;
+        /** The version of release 0.8, which is the oldest that this build accepts. */
+        public static final int OLDEST = 6;
+
+        /** From this version on, a node reads the names of callers in records and queries, and passes on none that a client has set. */
+        public static final int CALLERS = 7;
+
+        /** The version that this build speaks. */
+        public static final int PROTOCOL = CALLERS;
 
         public Hello {
             if (protocol < 1 || protocol > 0xffff) {

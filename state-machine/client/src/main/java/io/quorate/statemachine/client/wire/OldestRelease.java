@@ -21,7 +21,7 @@ public final class OldestRelease {
 
     /** Returns why the named side of a client stream is refused, if it is. */
     public static Optional<String> refusalOfProtocol(String side, int protocol) {
-        return protocol < ClientRequest.Hello.PROTOCOL ? refusal(side) : Optional.empty();
+        return protocol < ClientRequest.Hello.OLDEST ? refusal(side) : Optional.empty();
     }
 
     private static Optional<String> refusal(String party) {

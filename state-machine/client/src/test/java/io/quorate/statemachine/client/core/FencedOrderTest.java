@@ -31,6 +31,10 @@ class FencedOrderTest {
 
     private static Append append(Optional<FencingToken> fence) {
         return new Append(
-                EntryKind.USER, Bytes.utf8("a"), Optional.empty(), new AppendConditions(fence, Optional.empty()), 1);
+                EntryKind.USER,
+                Bytes.utf8("a"),
+                Optional.empty(),
+                new AppendConditions(fence, Optional.empty(), Optional.empty()),
+                1);
     }
 }

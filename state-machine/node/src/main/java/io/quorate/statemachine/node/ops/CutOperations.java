@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
@@ -56,7 +57,9 @@ final class CutOperations {
                         request.smallPages(),
                         timeout,
                         Optional.of(state -> answer.completeAsync(
-                                () -> application.query(request.query(), state.view(Keyspace.USER)), Runnable::run)))
+                                () -> application.query(
+                                        CallerQuery.anonymous(request.query()), state.view(Keyspace.USER)),
+                                Runnable::run)))
                 .copy();
         try {
             return new BackupOps.Fixed(copy, copy.map(begun -> answer.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)

@@ -213,7 +213,10 @@ public final class NodeOperations implements AdminHandler {
     }
 
     private void serveLogs(StandbyShippers shippers) {
-        add(LogOps.QUERY, (request, call) -> TailOperations.query(replica(request.shard()), request, timeout(call)));
+        register(LogOps.QUERY, (call, caller) -> {
+            LogOps.Query request = AdminJson.read(call, LogOps.QUERY.request());
+            return TailOperations.query(replica(request.shard()), request, caller, timeout(call));
+        });
         add(
                 LogOps.CHECKPOINT,
                 (request, call) ->

@@ -2,11 +2,15 @@ package io.quorate.statemachine.node.ops;
 
 import static io.quorate.statemachine.node.ops.NodeOperations.await;
 
+import io.quorate.statemachine.access.Caller;
+import io.quorate.statemachine.access.CallerNames;
+import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogSlice;
@@ -16,6 +20,7 @@ import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.VersionSupport;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /** Reading a replica's log or state by LSN, over the network. Blocking. */
@@ -57,7 +62,8 @@ public final class TailOperations {
                                 it.epoch(),
                                 it.timestampMillis(),
                                 understood
-                                        ? it.record().encoded()
+                                        ? OlderReaders.forLevel(it.record(), request.featureLevel())
+                                                .encoded()
                                         : OlderReaders.readable(it.record(), shard)
                                                 .encoded()))
                         .toList());
@@ -78,9 +84,11 @@ public final class TailOperations {
     }
 
     /** Asks this replica itself, once it has applied an LSN. */
-    static LogOps.Answer query(ManagedShard replica, LogOps.Query request, Duration timeout) {
+    static LogOps.Answer query(ManagedShard replica, LogOps.Query request, Caller caller, Duration timeout) {
+        Bytes query =
+                CallerQuery.as(replica.knowsCallers() ? CallerNames.of(caller) : Optional.empty(), request.query());
         ReadConsistency atLeast = new ReadConsistency.Session(request.atLeastLsn());
-        QueryResult result = await("query", replica.query(request.query(), atLeast, timeout));
+        QueryResult result = await("query", replica.query(query, atLeast, timeout));
         return new LogOps.Answer(result.applied(), result.value());
     }
 }

@@ -388,8 +388,21 @@ public final class ShardAppends {
                 shard.descriptor().cluster(),
                 shard.descriptor().generation(),
                 now,
-                records.size() == 1 && records.get(0) == OUTCOME ? records : time.withWallClock(records, now),
+                records.size() == 1 && records.get(0) == OUTCOME ? records : time.withWallClock(loggable(records), now),
                 shard.state().logsOutcomes() ? shard.state().outcomes().header() : Optional.empty());
+    }
+
+    /**
+     * A replica of an earlier build would halt at a caller's name. A raise of the versions is a barrier, so the level that this sees is the
+     * one at which the records are applied, and none loses its name at level 13.
+     */
+    private List<LogRecord> loggable(List<LogRecord> records) {
+        return shard.state().facts().versions().featureLevel() >= VersionSupport.SERVICES
+                        || records.stream().allMatch(record -> record.caller().isEmpty())
+                ? records
+                : records.stream()
+                        .map(record -> record.calledBy(Optional.empty()))
+                        .toList();
     }
 
     /**
@@ -437,7 +450,7 @@ public final class ShardAppends {
         LogRecord record = append.record();
         return record.kind() == EntryKind.KEYS && !StoredMigration.isStep(record)
                 ? KeysCommand.decode(record.payload()).rule().isPresent()
-                : append.isOrdered() && isForeign(record);
+                : record.kind() == EntryKind.VERSIONS || append.isOrdered() && isForeign(record);
     }
 
     /** Such an append waits for apply, which rejects it. */

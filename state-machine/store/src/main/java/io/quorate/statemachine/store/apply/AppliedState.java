@@ -131,7 +131,7 @@ public final class AppliedState {
         this.beginning = new LogBeginning(
                 new LogVersions(1, descriptor.applyVersion()), descriptor.groupId(), descriptor.standby());
         this.facts = StateFacts.before(beginning);
-        this.reader = new StateReader(descriptor.shard(), application, use, () -> store, () -> facts.standing());
+        this.reader = new StateReader(descriptor.shard(), application, use, () -> store, () -> facts);
         this.checkpointVersions = new CheckpointVersions(descriptor.applyVersion());
         this.maker = new CheckpointMaker(checkpoints, journal);
     }

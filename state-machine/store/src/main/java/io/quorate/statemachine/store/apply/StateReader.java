@@ -1,5 +1,6 @@
 package io.quorate.statemachine.store.apply;
 
+import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.client.concurrent.SharedUse;
@@ -27,7 +28,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.SliceLimits;
-import io.quorate.wal.ship.FollowedLog.Standing;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.Numbering;
 import io.quorate.wal.ship.OwnedKeys;
@@ -48,7 +49,7 @@ public final class StateReader {
     private final RequestFailures failures;
     private final SharedUse use;
     private final Supplier<StateStore> store;
-    private final Supplier<Standing> standing;
+    private final Supplier<StateFacts> facts;
     private final QuerySnapshots snapshots = new QuerySnapshots();
     private final Optional<StateInspector> inspector;
     /** Why the state cannot be read although it is there. */
@@ -73,7 +74,7 @@ public final class StateReader {
             Application application,
             SharedUse use,
             Supplier<StateStore> store,
-            Supplier<Standing> standing) {
+            Supplier<StateFacts> facts) {
         this.failures = new RequestFailures(shard);
         this.application = application;
         this.namesKeys = NamedKeys.areNamedBy(application);
@@ -82,7 +83,7 @@ public final class StateReader {
                 : Optional.empty();
         this.use = use;
         this.store = store;
-        this.standing = standing;
+        this.facts = facts;
     }
 
     /** @param why nothing can be read; empty if it can */
@@ -114,7 +115,9 @@ public final class StateReader {
     }
 
     /** Answers a query from one state, at or behind all that was applied before the call, and says from which. */
-    public QueryResult query(Bytes query) {
+    public QueryResult query(Bytes asked) {
+        Bytes query =
+                facts.get().versions().featureLevel() >= VersionSupport.SERVICES ? asked : CallerQuery.anonymous(asked);
         StateStore open = enter();
         if (open instanceof OwnStateStore own) {
             try {
@@ -179,7 +182,7 @@ public final class StateReader {
         try (StateSnapshot snapshot = OwnStateStore.toCopy(open)) {
             checkWhole();
             Position at = snapshot.position();
-            LogHistory history = standing.get().history().upTo(at.lsn());
+            LogHistory history = facts.get().standing().history().upTo(at.lsn());
             StateCopy.cut(
                     snapshot,
                     new ShippedState.Copy(id, history, at.lsn(), at.clusterTimeMillis(), 0),

@@ -1,8 +1,10 @@
 package io.quorate.statemachine.store.hosted;
 
+import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Ordering;
 import io.quorate.wal.stripe.StripeCommand;
 import io.quorate.wal.stripe.StripedObjects;
 import java.time.Duration;
@@ -23,6 +25,12 @@ public interface ManagedShard extends HostedShard {
     /** Returns the application's side of a replica that has a total order. */
     default ShardApplication hostedApplication() {
         throw new UnsupportedOperationException("shard " + descriptor().shard() + " has no total order");
+    }
+
+    /** Returns true if the application takes the names of its callers. The replica drops them while its log is below feature level 13. */
+    default boolean knowsCallers() {
+        return ordering() == Ordering.TOTAL
+                && Inspectable.knowsCallers(hostedApplication().instance());
     }
 
     /** The shard's replication slots, as this replica knows them. */

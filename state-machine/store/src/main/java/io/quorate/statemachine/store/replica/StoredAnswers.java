@@ -37,6 +37,7 @@ import java.util.function.IntSupplier;
  *
  * <p>Flag 1 marks a refusal. From feature level 10, flag 2 marks a large result: {@link StoredResults} has it, and the row has its digest.
  * From level 13, flag 4 marks a refusal that counts a fixed size, so that its words do not decide when keys are dropped or rejected.
+ * Flag 8, from the same level, marks an answer that only its own caller gets; the command's digest then also covers that caller's name.
  *
  * <p>The digit is the format's version. The limits decide what is applied, so they belong to feature level 9 and are not settings. After
  * each entry the rows depend only on the entries so far, so a standby has those of its primary. An instance is owned by the thread that
@@ -64,6 +65,7 @@ final class StoredAnswers {
     private static final int REFUSED = 1;
     private static final int APART = 2;
     private static final int FIXED_SIZE = 4;
+    private static final int PRIVATE = 8;
     private static final int REFUSAL_BYTES = 64;
     /** Bounds the work of one entry after an idle day. */
     private static final int EXPIRED_PER_ENTRY = 2;
@@ -194,11 +196,14 @@ final class StoredAnswers {
                 .map(this::answer)
                 .filter(answer -> nowMillis - answer.timeMillis() < LONGEST_MILLIS);
         if (first.isPresent()) {
-            return first.map(answer -> answer.command().equals(IdempotencyKey.digestOf(record.payload()))
+            return first.map(answer -> isRepeat(record, answer)
                     ? repeat(answer)
                     : new Rejected(
                             RejectReason.IDEMPOTENCY_KEY_REUSED,
-                            "the idempotency key was used for a different write, at LSN " + answer.lsn()));
+                            "the idempotency key was used for a different write, at LSN " + answer.lsn()
+                                    + record.caller()
+                                            .map(any -> ", or by another caller")
+                                            .orElse("")));
         }
         return makeRoom(nowMillis)
                 ? Optional.empty()
@@ -206,6 +211,27 @@ final class StoredAnswers {
                         RejectReason.TOO_MANY_IDEMPOTENCY_KEYS,
                         "the idempotency keys of the last ten minutes and their results fill the shard's limit of "
                                 + maxBytes + " bytes; try again later"));
+    }
+
+    /** Nothing tells whose an answer from before feature level 13 is, so any caller may repeat that write. */
+    private static boolean isRepeat(LogRecord record, Answer first) {
+        return first.command()
+                .equals((first.flags() & PRIVATE) == 0 ? IdempotencyKey.digestOf(record.payload()) : commandOf(record));
+    }
+
+    /** Combines two digests, so that no anonymous command can be chosen to have the digest of a named one. */
+    private static Bytes commandOf(LogRecord record) {
+        Bytes command = IdempotencyKey.digestOf(record.payload());
+        Optional<String> caller = record.caller();
+        if (caller.isEmpty()) {
+            return command;
+        }
+        Bytes name = IdempotencyKey.digestOf(
+                new Encoder().text16(caller.get()).raw(command).toBytes());
+        return new Encoder(IdempotencyKey.DIGEST_BYTES)
+                .u64(command.longAt(0) ^ name.longAt(0))
+                .u64(command.longAt(Long.BYTES) ^ name.longAt(Long.BYTES))
+                .toBytes();
     }
 
     private AppendOutcome repeat(Answer first) {
@@ -240,13 +266,14 @@ final class StoredAnswers {
         if (key.isPresent() && !forgotten) {
             boolean apart =
                     result.value().length() > INLINE_BYTES && featureLevel.getAsInt() >= VersionSupport.OWNERSHIP;
-            int refusal = featureLevel.getAsInt() >= VersionSupport.SERVICES ? REFUSED | FIXED_SIZE : REFUSED;
+            boolean services = featureLevel.getAsInt() >= VersionSupport.SERVICES;
+            int refusal = services ? REFUSED | FIXED_SIZE : REFUSED;
             Answer answer = new Answer(
                     now,
                     entry.lsn(),
                     key.get(),
-                    IdempotencyKey.digestOf(entry.payload()),
-                    (result.refused() ? refusal : 0) | (apart ? APART : 0),
+                    commandOf(entry.record()),
+                    (result.refused() ? refusal : 0) | (apart ? APART : 0) | (services ? PRIVATE : 0),
                     apart ? results.add(result.value(), now) : result.value());
             batch.put(
                     Keyspace.SYSTEM,

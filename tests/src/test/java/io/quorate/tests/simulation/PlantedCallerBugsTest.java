@@ -1,0 +1,69 @@
+package io.quorate.tests.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.tests.simulation.PatchedBuild.Patch;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The tests of callers' names and answers, unchanged, must fail with each planted bug. */
+@Tag("chaos")
+class PlantedCallerBugsTest {
+    private static final PatchedTestRun APPLY = new PatchedTestRun("tests", "io.quorate.tests.apply.CallerApplyTest");
+    private static final PatchedTestRun STREAM =
+            new PatchedTestRun("state-machine/cluster", "io.quorate.statemachine.service.StreamCallerTest");
+
+    enum PlantedBug {
+        A_SESSION_ANSWERS_ANYONE(
+                APPLY,
+                "noOtherCallerReadsForgetsOrEndsASession",
+                Patch.ofMain(
+                        "wal",
+                        "io.quorate.wal.apply.WriterSession",
+                        "return owner.get().equals(caller);",
+                        "return true;")),
+        A_KEY_ANSWERS_ANYONE(
+                APPLY,
+                "aKeyIsTheSameCallersDirectlyAndThroughANode",
+                Patch.ofMain(
+                        "state-machine/store",
+                        "io.quorate.statemachine.store.replica.StoredAnswers",
+                        "if (caller.isEmpty()) {",
+                        "if (record != null) {")),
+        A_KEY_IS_LOST_IN_THE_UPGRADE(
+                APPLY,
+                "aRepeatWorksAcrossTheUpgradeAndItsSessionThenHasAnOwner",
+                Patch.ofMain(
+                        "state-machine/store",
+                        "io.quorate.statemachine.store.replica.StoredAnswers",
+                        "(services ? PRIVATE : 0)",
+                        "PRIVATE")),
+        A_WRITER_IS_BELIEVED(
+                STREAM,
+                "aClientsOwnNameReplacesTheOneThatItClaims",
+                Patch.ofMain(
+                        "state-machine/cluster",
+                        "io.quorate.statemachine.service.StreamCaller",
+                        "AccessRole.NODE",
+                        "AccessRole.WRITER"));
+
+        private final PatchedTestRun run;
+        private final String test;
+        private final Patch patch;
+
+        PlantedBug(PatchedTestRun run, String test, Patch patch) {
+            this.run = run;
+            this.test = test;
+            this.patch = patch;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTestFailsWithTheBug(PlantedBug bug, @TempDir Path directory) throws Exception {
+        assertThat(bug.run.failureOf(bug.test, bug.patch, directory)).containsPattern("Assertion(Failed)?Error");
+    }
+}
