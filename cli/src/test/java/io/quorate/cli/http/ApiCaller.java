@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.fixture.LocalCluster;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** Calls one node over HTTP, and checks every answer against the OpenAPI document. Relative paths start at {@code /api/v1/}. */
 record ApiCaller(HttpClient client, String origin, OpenApiDocument document, Map<String, String> headers) {
@@ -92,15 +96,52 @@ record ApiCaller(HttpClient client, String origin, OpenApiDocument document, Map
                 .send(method, path, json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Opens a stream of events, which must have status 200. The JSON is written with single quotes. */
+    Events events(String method, String path, String json) {
+        CompletableFuture<InputStream> stream = new CompletableFuture<>();
+        with("Content-Type", "application/json")
+                .send(
+                        method,
+                        path,
+                        json.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
+                        head -> HttpResponse.BodySubscribers.mapping(
+                                HttpResponse.BodySubscribers.ofInputStream(), in -> {
+                                    stream.complete(in);
+                                    return new byte[0];
+                                }))
+                .expect(200);
+        return new Events(new BufferedReader(new InputStreamReader(stream.join(), StandardCharsets.UTF_8)));
+    }
+
+    record Events(BufferedReader lines) implements AutoCloseable {
+        /** Returns the next line of data, or null at the end. It fails after a minute of heartbeats. */
+        String next() throws IOException {
+            String line = lines.readLine();
+            for (int skipped = 0; line != null && !line.startsWith("data: "); skipped++) {
+                assertThat(skipped).as("lines without data").isLessThan(30);
+                line = lines.readLine();
+            }
+            return line;
+        }
+
+        @Override
+        public void close() throws IOException {
+            lines.close();
+        }
+    }
+
     Exchange send(String method, String path, byte[] body) {
+        return send(method, path, body, HttpResponse.BodyHandlers.ofByteArray());
+    }
+
+    private Exchange send(String method, String path, byte[] body, HttpResponse.BodyHandler<byte[]> reader) {
         URI uri = URI.create(origin + (path.startsWith("/") ? "" : "/api/v1/") + path);
         HttpRequest.Builder request = HttpRequest.newBuilder(uri)
                 .version(HttpClient.Version.HTTP_1_1)
                 .timeout(Duration.ofMinutes(1))
                 .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
         headers.forEach(request::header);
-        Exchange answer = new Exchange(client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
-                .join());
+        Exchange answer = new Exchange(client.sendAsync(request.build(), reader).join());
         document.check(method, uri.getRawPath(), body, answer);
         return answer;
     }

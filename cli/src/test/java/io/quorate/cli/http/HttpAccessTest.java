@@ -100,6 +100,8 @@ class HttpAccessTest {
             reader GET /api/v1/planner/history
             reader POST /api/v1/shards/{shard}/query
             reader POST /api/v1/shards/{shard}/queries/{request}
+            reader GET /api/v1/shards/{shard}/watches/{query}
+            reader POST /api/v1/shards/{shard}/watches/{query}
             reader GET /api/v1/shards/{shard}/openapi.json
             writer POST /api/v1/shards/{shard}/commands/{request}
             writer POST /api/v1/shards/{shard}/outboxes/{outbox}/receive
@@ -130,11 +132,10 @@ class HttpAccessTest {
             operator DELETE /api/v1/planner/spares/{node}
             """;
     private static final Pattern ROUTABLE = Pattern.compile(
-            ".*\\{shard}/(keys|outboxes|items|changes|query|entries|transactions|commands|queries|openapi).*");
+            ".*\\{shard}/(keys|outboxes|items|changes|query|entries|transactions|commands|queries|watches|openapi).*");
     private static final Logger AUDIT = (Logger) LoggerFactory.getLogger("io.quorate.audit");
     private static final ListAppender<ILoggingEvent> AUDITED = new ListAppender<>();
     private static final AccessToken TOKEN = AccessToken.generate();
-
     private static QuorateServer server;
     private static ApiCaller anonymous;
     private static ApiCaller withCertificate;

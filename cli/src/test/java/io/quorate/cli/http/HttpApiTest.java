@@ -218,7 +218,7 @@ class HttpApiTest {
     }
 
     @Test
-    void aTableApplicationIsCalledAndDescribed() {
+    void aTableApplicationIsCalledAndDescribed() throws IOException {
         api.post("shards", "{'name':'bank','application':'wallets'," + ON_THREE + "}")
                 .expect(201);
         api.post("shards/bank/commands/Deposit?concern=all", "{'owner':'ann','cents':5}")
@@ -229,6 +229,12 @@ class HttpApiTest {
                 .at("/events/0/receipt");
         api.post("shards/bank/outboxes/deposits/acknowledge", "{'receipts':['" + receipt + "']}")
                 .expect(204);
+        for (String method : List.of("GET", "POST")) {
+            try (ApiCaller.Events total =
+                    api.events(method, "shards/bank/watches/Total", method.equals("GET") ? "" : "{}")) {
+                assertThat(total.next()).isEqualTo("data: {\"result\":\"5\"}");
+            }
+        }
         api.get("shards/bank/openapi.json").expect(200, "DepositRequest");
         api.delete("shards/bank?confirm=true").expect(204);
     }

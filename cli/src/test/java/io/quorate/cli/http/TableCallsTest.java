@@ -3,6 +3,7 @@ package io.quorate.cli.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.command.Main;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.manual.ManualPage;
@@ -11,6 +12,8 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,6 +118,7 @@ class TableCallsTest {
         String deposits = "shards/bank/outboxes/deposits/";
         ApiCaller.Exchange early = api.post(deposits + "receive", "").expect(200);
 
+        ApiCaller.Events totals = api.events("POST", "shards/bank/watches/Total", "{}");
         CompletableFuture<String> split = CompletableFuture.supplyAsync(() -> nodes.run("shards split whole --yes"));
         int total = 5;
         for (int afterSplit = 0; afterSplit < 8; afterSplit += split.isDone() ? 1 : 0) {
@@ -127,6 +131,13 @@ class TableCallsTest {
                     .isEqualTo("'" + ++total + "'");
         }
         split.join();
+        try (totals) {
+            for (int seen = 4; seen < total; ) {
+                int next = Integer.parseInt(totals.next().replaceAll("\\D", ""));
+                assertThat(next).isBetween(seen + 1, total);
+                seen = next;
+            }
+        }
 
         api.post(deposits + "acknowledge", receipts(early)).expect(204);
         List<String> owners = new ArrayList<>();
@@ -146,6 +157,49 @@ class TableCallsTest {
         assertThat(nodes.run("tables call bank Total")).isEqualTo("\"" + total + "\"");
         nodes.assertFails(
                 ExitCode.REFUSED, "one shard must own", "tables", "call", "bank", "Pay", pay.replace('\'', '"'));
+    }
+
+    @Test
+    void aWatchSendsEachNewResultAsTheManualShows() throws IOException {
+        String shard = create("live");
+        String deposit = shard + "commands/Deposit";
+        api.post(deposit, "{'owner':'ann','cents':500}").expect(200);
+        try (ApiCaller.Events ann = api.events("POST", shard + "watches/Balance", "{'owner':'ann'}");
+                ApiCaller.Events bob =
+                        api.events("GET", shard + "watches/Balance?request=%7B%22owner%22:%22bob%22%7D", "")) {
+            String first = ann.next();
+            bob.next();
+            api.post(deposit, "{'owner':'bob','cents':1}").expect(200);
+            api.post(deposit, "{'owner':'ann','cents':200}").expect(200);
+
+            assertThat(bob.next()).contains("\"bob\"");
+            assertThat(ManualPage.of("docs/http-api.md").section("## Watch a query"))
+                    .contains(first + "\n\n" + ann.next() + "\n");
+        }
+        api.post(shard + "watches/Deposit", "{'owner':'ann','cents':1}").expect(404, "only a query");
+        api.post(shard + "watches/Balance", "{'owner':true}").expect(400, "field owner");
+        api.post("shards/absent/watches/Total", "{}").expect(404, "absent");
+        api.get(shard + "openapi.json").expect(200, "/live/watches/Balance");
+    }
+
+    @Test
+    void theCommandLineWatchesUntilItsReaderHasGone() {
+        String deposit = create("tail") + "commands/Deposit";
+        StringWriter printed = new StringWriter();
+        PrintWriter reader = new PrintWriter(printed) {
+            @Override
+            public boolean checkError() {
+                api.post(deposit, "{'owner':'ann','cents':1}").expect(200);
+                return printed.toString().lines().count() >= 3;
+            }
+        };
+        Main.commandLineFor()
+                .setOut(reader)
+                .setErr(new PrintWriter(new StringWriter()))
+                .execute("tables", "call", "tail", "Total", "--watch", "--server", nodes.servers());
+
+        assertThat(printed.toString().lines()).containsExactly("\"0\"", "\"1\"", "\"2\"");
+        nodes.expect(ExitCode.USAGE, "tables call tail Deposit {\"owner\":\"a\",\"cents\":1} --watch");
     }
 
     private static String receipts(ApiCaller.Exchange batch) {

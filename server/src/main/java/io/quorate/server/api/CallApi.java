@@ -64,11 +64,11 @@ final class CallApi {
                         described -> ApiJson.ok(ServiceDocument.of(ApiInput.shard(call), described)), call.executor());
     }
 
-    private static TableService service(ShardTarget shard) {
+    static TableService service(ShardTarget shard) {
         return TableService.of(List.of(shard.client()));
     }
 
-    private static TableService service(RoutedCall routed) {
+    static TableService service(RoutedCall routed) {
         return new TableService(routed.anyShard().stream()
                 .<Supplier<CompletableFuture<ShardClient>>>map(
                         id -> () -> routed.reach(id).thenApply(ShardTarget::client))

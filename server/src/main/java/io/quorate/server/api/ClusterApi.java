@@ -132,6 +132,8 @@ public final class ClusterApi implements NodeModule {
                 routable(
                         read("POST", "shards/{shard}/queries/{request}", CallApi.QUERY_PARAMETERS, CallApi::query),
                         CallApi::queryOfRoute),
+                watch("GET", Set.of(WatchApi.REQUEST)),
+                watch("POST", Set.of()),
                 routable(
                         read("GET", "shards/{shard}/openapi.json", Set.of(), CallApi::describe),
                         CallApi::describeRoute),
@@ -264,6 +266,17 @@ public final class ClusterApi implements NodeModule {
     private HttpRoute write(String method, String path, Set<String> parameters, DataOperation operation) {
         return data(method, path, AccessRole.WRITER, Lane.KEYS, parameters, keyed(operation))
                 .honouringIdempotencyKey();
+    }
+
+    /** A watch finds its route for each read, and checks the shards that it reaches. */
+    private HttpRoute watch(String method, Set<String> parameters) {
+        return HttpRoute.async(
+                method,
+                PREFIX + "shards/{shard}/watches/{query}",
+                Optional.of(AccessRole.READER),
+                Lane.STREAMS,
+                parameters,
+                call -> gatewayAsync(call).thenCompose(cluster -> WatchApi.watch(cluster, call)));
     }
 
     private static DataOperation keyed(DataOperation operation) {

@@ -73,6 +73,12 @@ final class ServiceDocument {
                     "/api/v1/shards/" + name + (isCommand(request) ? "/commands/" : "/queries/")
                             + URLEncoder.encode(request.name(), StandardCharsets.UTF_8),
                     new PathItem().post(operation(request, schemas)));
+            if (!isCommand(request)) {
+                paths.addPathItem(
+                        "/api/v1/shards/" + name + "/watches/"
+                                + URLEncoder.encode(request.name(), StandardCharsets.UTF_8),
+                        new PathItem().post(watch(request, schemas)));
+            }
         }
         Components shared = API.getComponents();
         new OutboxPaths(
@@ -117,6 +123,21 @@ final class ServiceDocument {
             responses.put("202", new ApiResponse().description(pending));
         }
         return operation.responses(responses.addApiResponse("default", new ApiResponse().$ref(PROBLEM)));
+    }
+
+    /** Describes the route of {@link WatchApi}. OpenAPI 3.0 cannot give events a type, so the text names it. */
+    private static Operation watch(CallQuery.Operation request, JsonSchemas schemas) {
+        ApiResponse events = new ApiResponse()
+                .description("Each event without a name is a " + request.name()
+                        + "Response; 'refusal' and 'end' are a Problem.")
+                .content(new Content()
+                        .addMediaType("text/event-stream", new MediaType().schema(JsonSchemas.type("string"))));
+        Operation watch = operation(request, schemas)
+                .operationId("watch-" + request.name())
+                .summary("Streams the result of " + request.name() + ", and each new one")
+                .parameters(null);
+        watch.getResponses().put("200", events);
+        return watch;
     }
 
     /** Describes {@link CallApi.Answer}. */

@@ -19,7 +19,17 @@ public final class EventText {
 
     /** Returns the event that ends a stream. */
     public static String end(HttpProblem problem) {
-        return "event: end\ndata: " + oneLine(problem.reply(false).body().utf8()) + "\n";
+        return problem("end", problem);
+    }
+
+    public static String problem(String event, HttpProblem problem) {
+        return "event: " + event + "\ndata: "
+                + oneLine(problem.reply(false).body().utf8()) + "\n";
+    }
+
+    /** Returns an event without a name, which an {@code EventSource} passes to {@code onmessage}. */
+    public static String message(String json) {
+        return "data: " + oneLine(json) + "\n\n";
     }
 
     /**

@@ -23,6 +23,7 @@ enum RouteScope {
             SHARD + "/items/{key...}",
             SHARD + "/commands/{request}",
             SHARD + "/queries/{request}",
+            SHARD + "/watches/{query}",
             SHARD + "/openapi.json",
             SHARD + "/outboxes/{outbox}/receive",
             SHARD + "/outboxes/{outbox}/acknowledge",

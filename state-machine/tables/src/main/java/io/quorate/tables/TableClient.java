@@ -8,6 +8,7 @@ import io.quorate.statemachine.client.TypedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.Router;
 import io.quorate.statemachine.route.ShardSet;
+import io.quorate.statemachine.watch.QueryWatch;
 import io.quorate.tables.Delivery.Receiver;
 import io.quorate.tables.Handler.Kind;
 import io.quorate.tables.codec.TupleWriter;
@@ -156,6 +157,24 @@ public final class TableClient {
     public <R> CompletableFuture<R> callAsync(Request<R> command, IdempotencyKey key) {
         Call<R> call = prepareCommand(command);
         return call.append(call.shard().idempotent(key));
+    }
+
+    /**
+     * Follows the result of a query, through failovers, splits and upgrades. Its reads are linearizable, whatever {@link #withReads} has set,
+     * and the first begins when the watch is asked for a result. In a unit test, the client must be one of {@code driver.route()}.
+     *
+     * @throws IllegalArgumentException if the request is a command
+     */
+    public <R> Watch<R> watch(Request<R> query) {
+        Call<R> call = prepare(query);
+        if (!call.handler.kind().isQuery()) {
+            throw new IllegalArgumentException(call.handler.name() + " is a command; only a query can be watched");
+        }
+        if (shards instanceof Shards.Single single && single.shard() instanceof DirectShard) {
+            throw new UnsupportedOperationException("a watch needs TableClient.of(SCHEMA, driver.route())");
+        }
+        return new Watch<>(
+                new QueryWatch<>(call::read), answer -> call.handler.results().decode(QueryAnswers.result(answer)));
     }
 
     /**
@@ -310,6 +329,24 @@ public final class TableClient {
         /** Returns the query with its shapes. */
         Bytes query() {
             return handler.withShapes(bytes);
+        }
+
+        /** Reads for a watch, and returns an answer that may be a refusal. */
+        CompletableFuture<Bytes> read(UnaryOperator<ShardClient> watched) {
+            Function<ShardClient, CompletableFuture<QueryResult>> ask =
+                    shard -> watched.apply(shard).query(query(), ReadConsistency.LINEARIZABLE, preference);
+            if (handler.kind() == Kind.QUERY_ALL && shards instanceof Shards.Routed routed) {
+                return routed.router().readAll(ask).thenApply(answers -> mergedAnswer(answers.values()));
+            }
+            return ask.apply(shard()).thenApply(QueryResult::value);
+        }
+
+        private Bytes mergedAnswer(Collection<QueryResult> answers) {
+            try {
+                return QueryAnswers.of(handler.results().encode(merged(answers)));
+            } catch (Refusal refusal) {
+                return QueryAnswers.of(refusal, true);
+            }
         }
 
         R answer(QueryResult answer) {

@@ -8,8 +8,10 @@ import io.quorate.cli.process.ProcessCluster;
 import io.quorate.failover.operations.OperationsAdmin;
 import io.quorate.failover.operations.SplitOptions;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.route.Router;
+import io.quorate.statemachine.watch.QueryWatch;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Messages;
@@ -34,9 +36,11 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,10 +52,16 @@ class BankClusterTest {
     private static final int NODES = 3;
     private static final String LOW = "abcdefghijkl";
     private static final String HIGH = "opqrstuvwxyz";
+
+    /** This account only receives, so its balance never falls. */
+    private static final String SAVINGS = "0";
+
     private static final long OPENING_CENTS = 1_000_000_000;
 
     private final Map<String, Long> expected = new TreeMap<>();
     private final SplittableRandom random = new SplittableRandom(1);
+    private final List<Long> watched = new CopyOnWriteArrayList<>();
+    private CompletableFuture<Void> watching;
     private Router route;
     private long commands;
 
@@ -95,6 +105,8 @@ class BankClusterTest {
                             step -> {});
             route = Router.open(client, "bank");
             (LOW + HIGH).chars().mapToObj(Character::toString).forEach(this::open);
+            open(SAVINGS);
+            watchSavings();
 
             int leader =
                     NodeProcesses.number(admin.typed().leader(low).self().node().value());
@@ -114,6 +126,9 @@ class BankClusterTest {
             assertThat(route.shards()).hasSize(4);
             // A credit may leave a refund in a shard that was counted before it. A refund sends nothing.
             await().atMost(TIMEOUT).until(() -> pending() == 0 && pending() == 0);
+            await().atMost(TIMEOUT).until(() -> watching.isDone() || watched.contains(expected.get(SAVINGS)));
+            assertThat(watching).isNotDone();
+            assertThat(watched).isSorted().doesNotHaveDuplicates();
             assertThat(balances()).as("the balances").isEqualTo(expected);
             assertThat(balances().values().stream().mapToLong(Long::longValue).sum())
                     .isEqualTo(expected.size() * OPENING_CENTS);
@@ -174,6 +189,20 @@ class BankClusterTest {
         return shard;
     }
 
+    private void watchSavings() {
+        Bytes query = new TupleWriter().string("Balance").string(SAVINGS).toBytes();
+        QueryWatch<Long> watch = new QueryWatch<>(shards -> shards.apply(route.at(Bytes.utf8(SAVINGS)))
+                .query(query, ReadPreference.PRIMARY, TIMEOUT)
+                .thenApply(answer -> {
+                    TupleReader in = new TupleReader(answer.value());
+                    assertThat(in.bool()).isTrue();
+                    return in.integer();
+                }));
+        watching = CompletableFuture.runAsync(
+                () -> Stream.generate(() -> watch.next().join()).forEach(watched::add),
+                untilTheClientCloses -> new Thread(untilTheClientCloses, "watch").start());
+    }
+
     private void open(String name) {
         assertAccepted(call(name, new TupleWriter().string("Open").string(name).integer(OPENING_CENTS))
                 .join());
@@ -188,7 +217,8 @@ class BankClusterTest {
             List<CompletableFuture<AppendOutcome>> outcomes = new ArrayList<>();
             for (int i = 0; i < 32; i++) {
                 String from = any(i % 2 == 0 ? LOW : HIGH);
-                String to = any(i % 2 == 0 ? HIGH : LOW) + (random.nextInt(10) == 0 ? " closed" : "");
+                String to =
+                        i == 1 ? SAVINGS : any(i % 2 == 0 ? HIGH : LOW) + (random.nextInt(10) == 0 ? " closed" : "");
                 long cents = 1 + random.nextInt(1000);
                 outcomes.add(call(
                         from,

@@ -32,6 +32,8 @@ public record HeapShares(long totalBytes) {
         PORT_BUFFERS(8),
         /** The open calls of each service on that port. */
         PORT_CALLS(16),
+        /** The watched queries that wait at the node's replicas, with the keys that they have read. See {@link WatchRoom}. */
+        WATCHERS(8),
         /** The bodies of the HTTP requests that are running. */
         HTTP_BODIES(16),
         /** The objects that large HTTP bodies are being decoded into. */

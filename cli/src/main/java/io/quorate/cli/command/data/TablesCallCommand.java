@@ -36,6 +36,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -78,6 +80,9 @@ final class TablesCallCommand extends TablesCommand.OnService {
             description =
                     "A command that is repeated with this key changes nothing, and gets its first result. Default: none")
     private String key;
+
+    @Option(names = "--watch", description = "Print a query's result again whenever it changes, until interrupted.")
+    private boolean watch;
 
     @Mixin
     private WriteOptions write;
@@ -142,24 +147,44 @@ final class TablesCallCommand extends TablesCommand.OnService {
 
     @Override
     ExitCode run(QuorateClient client, Optional<Router> route, ShardId named) {
-        List<ShardId> shards = route.map(Router::shards).orElse(List.of(named));
-        JsonCall call = TableService.await(
-                TableService.of(shards.stream().map(client::shard).toList()).prepare(name, json, read.preference()));
+        JsonCall call = TableService.await(prepare(client, route, named));
         if (call.kind() != Kind.COMMAND && idempotencyKey.isPresent()) {
             throw new CommandFailure(ExitCode.USAGE, name + " is a query, and takes no --idempotency-key");
         }
-        if (call.kind() == Kind.QUERY_ALL && route.isPresent()) {
-            return print(
-                    call,
-                    route.get()
-                            .readAll(shard -> call.query(shard, ReadConsistency.LINEARIZABLE, read.preference()))
-                            .thenCompose(results -> call.merge(results.values())));
+        if (watch && call.kind() == Kind.COMMAND) {
+            throw new CommandFailure(ExitCode.USAGE, name + " is a command; only a query takes --watch");
+        }
+        if (watch) {
+            WatchedLines.print(
+                    watched -> prepare(client, route, named)
+                            .thenCompose(again -> query(again, route, () -> client.shard(named), watched)
+                                    .thenApply(again::json)),
+                    output());
+            return ExitCode.OK;
+        }
+        if (call.kind() != Kind.COMMAND) {
+            return print(call, query(call, route, () -> client.shard(named), UnaryOperator.identity()));
         }
         ShardClient shard =
                 route.map(router -> router.atAll(call.routingKeys())).orElseGet(() -> client.shard(named));
-        return call.kind() == Kind.COMMAND
-                ? append(call, idempotencyKey.map(shard::idempotent).orElse(shard))
-                : print(call, call.query(shard, read.consistency(), read.preference()));
+        return append(call, idempotencyKey.map(shard::idempotent).orElse(shard));
+    }
+
+    private CompletableFuture<JsonCall> prepare(QuorateClient client, Optional<Router> route, ShardId named) {
+        List<ShardId> shards = route.map(Router::shards).orElse(List.of(named));
+        return TableService.of(shards.stream().map(client::shard).toList()).prepare(name, json, read.preference());
+    }
+
+    private CompletableFuture<Bytes> query(
+            JsonCall call, Optional<Router> route, Supplier<ShardClient> named, UnaryOperator<ShardClient> watched) {
+        if (call.kind() == Kind.QUERY_ALL && route.isPresent()) {
+            return route.get()
+                    .readAll(shard -> call.query(watched.apply(shard), ReadConsistency.LINEARIZABLE, read.preference()))
+                    .thenCompose(results -> call.merge(results.values()));
+        }
+        ShardClient shard =
+                route.map(router -> router.atAll(call.routingKeys())).orElseGet(named);
+        return call.query(watched.apply(shard), read.consistency(), read.preference());
     }
 
     private ExitCode append(JsonCall call, ShardClient shard) {

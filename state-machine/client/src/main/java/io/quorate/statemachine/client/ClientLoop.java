@@ -238,10 +238,14 @@ final class ClientLoop {
         for (PendingAppend append : appends) {
             bytes += append.length();
         }
+        int count = appends.size();
         for (PendingQuery query : queries) {
-            bytes += query.bytes().length();
+            if (PendingQuery.needsAdmission(query.bytes())) {
+                count++;
+                bytes += query.bytes().length();
+            }
         }
-        admission.giveBack(appends.size() + queries.size(), bytes);
+        admission.giveBack(count, bytes);
         List<AnswerFuture<?>> forCallbacks = new ArrayList<>();
         for (PendingAppend append : appends) {
             AnswerFuture.settle(append.future(), append.outcome(), null, forCallbacks);

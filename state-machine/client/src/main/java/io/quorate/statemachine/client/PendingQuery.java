@@ -2,6 +2,7 @@ package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.client.core.ReadAnswer;
+import io.quorate.statemachine.client.wire.WaitQuery;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
@@ -23,6 +24,11 @@ final class PendingQuery extends Query {
             CompletableFuture<QueryResult> future) {
         super(bytes, consistency, preference, deadlineNanos);
         this.future = future;
+    }
+
+    /** A watch's wait lasts for seconds, and must not take the room of other requests. The nodes limit how many there are. */
+    static boolean needsAdmission(Bytes query) {
+        return !WaitQuery.isOne(query);
     }
 
     CompletableFuture<QueryResult> future() {

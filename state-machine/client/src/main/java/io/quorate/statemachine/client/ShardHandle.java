@@ -239,14 +239,17 @@ final class ShardHandle implements ShardClient {
             CompletableFuture<QueryResult> future) {
         long deadlineNanos =
                 System.nanoTime() + ClientConfig.checkTimeout(timeout).toNanos();
-        Optional<Rejected> refusal = admit(query.length(), future, deadlineNanos);
+        boolean admitted = PendingQuery.needsAdmission(query);
+        Optional<Rejected> refusal = admitted ? admit(query.length(), future, deadlineNanos) : Optional.empty();
         if (refusal.isPresent()) {
             return failed(refusal.get());
         }
         PendingQuery pending = new PendingQuery(query, consistency, preference, deadlineNanos, future);
         Inbox.Added added = queries.add(pending);
         if (added == Inbox.Added.CLOSED) {
-            loop.admission().giveBack(1, query.length());
+            if (admitted) {
+                loop.admission().giveBack(1, query.length());
+            }
             return failed(CLOSED);
         }
         if (added == Inbox.Added.FIRST) {

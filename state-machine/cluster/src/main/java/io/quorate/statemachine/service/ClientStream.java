@@ -293,6 +293,7 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
         synchronized (lock) {
             halfClosed = true;
         }
+        handler.endWaits();
         write();
     }
 
@@ -305,6 +306,7 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
             results.close();
             setLagging(false);
         }
+        handler.endWaits();
     }
 
     @Override

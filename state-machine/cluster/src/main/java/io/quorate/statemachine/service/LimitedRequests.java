@@ -7,6 +7,7 @@ import io.quorate.statemachine.access.NamedRequests;
 import io.quorate.statemachine.access.Permission;
 import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.client.wire.ClientRequest.AppendGroup;
+import io.quorate.statemachine.client.wire.WaitQuery;
 import io.quorate.statemachine.route.RouteJson;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardId;
@@ -98,12 +99,13 @@ final class LimitedRequests {
         if (shard.equals(ShardId.METADATA)) {
             return screenLookup(id, query);
         }
+        Bytes inner = WaitQuery.unwrap(query);
         Optional<CompletableFuture<Rejected>> refusal =
-                refusalOf(ask(replica, names -> names.permissionOfQuery(query)), AccessRole.READER);
+                refusalOf(ask(replica, names -> names.permissionOfQuery(inner)), AccessRole.READER);
         refusal.ifPresent(reason -> refuse(id, query.length(), reason));
         return refusal.isPresent()
                 ? Optional.empty()
-                : ask(replica, names -> Optional.of(names.queryForLimitedCaller(query)));
+                : ask(replica, names -> Optional.of(WaitQuery.withQuery(query, names.queryForLimitedCaller(inner))));
     }
 
     /** A router reads its own route, and needs nothing else of the metadata. */

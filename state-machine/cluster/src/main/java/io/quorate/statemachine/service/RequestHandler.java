@@ -14,6 +14,7 @@ import io.quorate.statemachine.client.wire.ServerResponse;
 import io.quorate.statemachine.client.wire.ServerResponse.Location;
 import io.quorate.statemachine.client.wire.ServerResponse.Pong;
 import io.quorate.statemachine.client.wire.ServerResponse.Welcome;
+import io.quorate.statemachine.client.wire.WaitQuery;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.NodeCommands;
 import io.quorate.statemachine.route.RouteJson;
@@ -33,7 +34,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -57,6 +61,9 @@ final class RequestHandler {
     private ShardDescriptor lastShard;
 
     private UUID lastGroup;
+
+    /** The waits of this stream that replicas hold. Any thread removes them. */
+    private final Set<CompletableFuture<QueryResult>> waits = ConcurrentHashMap.newKeySet();
 
     RequestHandler(ServedShards served, ResultRoom results, StreamCaller caller, Consumer<Answer> answers) {
         this.caller = caller;
@@ -386,15 +393,25 @@ final class RequestHandler {
             refuse(pending.id, pending.credit, RejectReason.QUEUE_FULL, full());
         } else {
             try {
-                shard.query(
-                                shard.ordering() == Ordering.PER_ORIGIN ? KvTranslation.query(query) : query,
-                                group.consistency(),
-                                timeout)
-                        .whenComplete(pending);
+                CompletableFuture<QueryResult> answer = shard.query(
+                        shard.ordering() == Ordering.PER_ORIGIN ? KvTranslation.query(query) : query,
+                        group.consistency(),
+                        timeout);
+                if (WaitQuery.isOne(query)) {
+                    waits.add(answer);
+                    answer.whenComplete((result, failure) -> waits.remove(answer));
+                }
+                answer.whenComplete(pending);
             } catch (RuntimeException failure) {
                 pending.accept(null, failure);
             }
         }
+    }
+
+    /** Ends the waits of a client that has left or is leaving, so that they keep no room. */
+    void endWaits() {
+        QueryResult changed = new QueryResult(Lsn.ZERO, WaitQuery.Outcome.CHANGED.encode());
+        DeferredWakeups.during(() -> waits.forEach(wait -> wait.complete(changed)));
     }
 
     /** Waits for a query. */

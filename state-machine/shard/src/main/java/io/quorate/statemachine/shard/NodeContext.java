@@ -7,6 +7,7 @@ import io.quorate.statemachine.store.health.DiskGuard;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.TransferBudget;
+import io.quorate.wal.resource.WatchRoom;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
 import java.time.InstantSource;
 import java.util.UUID;
@@ -28,5 +29,6 @@ public record NodeContext(
         ChunkNodes chunks,
         InstantSource wallClock,
         WriteLimits limits,
+        WatchRoom watchers,
         Function<ManagedShard, ServingGate> gates,
         Consumer<UUID> reopen) {}

@@ -1,7 +1,9 @@
 package io.quorate.statemachine.store;
 
+import io.quorate.wal.log.Bytes;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One batch on its way to a store, in bounded heap. When its transactions have gathered too much, that goes to the store's {@link Staging}
@@ -46,6 +48,13 @@ public final class BoundedBatch {
     /** Returns true if the store holds parts. Its checkpoints then wait for the commit. */
     public boolean hasParts() {
         return hasParts;
+    }
+
+    /** Returns the application's keys that it changes, or empty if parts or ranges hide some. */
+    public Optional<Set<Bytes>> changedKeys() {
+        return hasParts || !batch.pending(Keyspace.USER).ranges().isEmpty()
+                ? Optional.empty()
+                : Optional.of(batch.changes(Keyspace.USER).keySet());
     }
 
     /** Throws if a transaction has failed for a reason that other replicas may not have. */

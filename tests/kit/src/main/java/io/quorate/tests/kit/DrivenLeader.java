@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -62,6 +63,7 @@ final class DrivenLeader implements AutoCloseable {
     /** The place of a batch is its consensus index. It includes a batch at which the application has failed. */
     private final List<EntryBatch> log = new ArrayList<>();
 
+    private CompletableFuture<Void> nextChange = new CompletableFuture<>();
     private long nowMillis;
 
     /** Wall-clock time less cluster time. */
@@ -70,6 +72,17 @@ final class DrivenLeader implements AutoCloseable {
     DrivenLeader(DrivenReplica replica, long nowMillis) {
         this.replica = replica;
         this.nowMillis = nowMillis;
+    }
+
+    /** Returns a future that completes at the next {@link #wakeWatches}. */
+    CompletableFuture<Void> nextChange() {
+        return nextChange;
+    }
+
+    void wakeWatches() {
+        CompletableFuture<Void> waiting = nextChange;
+        nextChange = new CompletableFuture<>();
+        waiting.complete(null);
     }
 
     DrivenReplica replica() {
@@ -166,6 +179,7 @@ final class DrivenLeader implements AutoCloseable {
         log.add(batch);
         List<AppendOutcome> outcomes = replica.apply(batch);
         replica.commit();
+        wakeWatches();
         return outcomes;
     }
 
@@ -187,6 +201,7 @@ final class DrivenLeader implements AutoCloseable {
             replica.apply(log.get(replica.nextIndex()));
             replica.commit();
         }
+        wakeWatches();
     }
 
     /**
@@ -297,5 +312,6 @@ final class DrivenLeader implements AutoCloseable {
     @Override
     public void close() {
         replica.close();
+        wakeWatches();
     }
 }

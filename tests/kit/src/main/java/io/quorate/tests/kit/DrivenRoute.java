@@ -4,6 +4,7 @@ import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.client.wire.WaitQuery;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.statemachine.route.ShardSet;
@@ -167,7 +168,11 @@ record DrivenRoute(ShardDriver root, Optional<String> caller) implements ShardSe
         public CompletableFuture<QueryResult> query(
                 Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
             try {
-                Bytes value = shard.get().query(CallerQuery.as(callerAt(shard.get()), query));
+                Bytes named = CallerQuery.as(callerAt(shard.get()), query);
+                if (WaitQuery.isOne(named)) {
+                    return await(WaitQuery.decode(named));
+                }
+                Bytes value = shard.get().query(named);
                 ReplicaStateMachine machine = shard.get().leader().replica().machine();
                 Lsn applied = machine.position().lsn();
                 return CompletableFuture.completedFuture(
@@ -175,6 +180,16 @@ record DrivenRoute(ShardDriver root, Optional<String> caller) implements ShardSe
             } catch (ReadUnavailableException | IllegalArgumentException refused) {
                 return CompletableFuture.failedFuture(refused);
             }
+        }
+
+        /** A wait ends at the driver's next change of any key. */
+        private CompletableFuture<QueryResult> await(WaitQuery wait) {
+            QueryResult changed = new QueryResult(Lsn.ZERO, WaitQuery.Outcome.CHANGED.encode());
+            ShardDriver driver = shard.get();
+            return driver.serving().anyMatch(driver::equals)
+                            && wait.digest().equals(WaitQuery.digestOf(driver.query(wait.query())))
+                    ? driver.leader().nextChange().thenApply(none -> changed)
+                    : CompletableFuture.completedFuture(changed);
         }
     }
 }

@@ -380,6 +380,7 @@ public final class ShardDriver implements AutoCloseable {
         List<ShardDriver> made =
                 division.shards().stream().map(name -> openHalf(name, division)).toList();
         split = true;
+        leader.wakeWatches();
         return made;
     }
 

@@ -13,6 +13,7 @@ import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.TransferBudget;
 import io.quorate.wal.resource.HeapShares;
+import io.quorate.wal.resource.WatchRoom;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -28,7 +29,8 @@ record HostResources(
         GrpcPeerCalls peers,
         EngineTransport transport,
         TransferBudget transfers,
-        HeapShares heap) {
+        HeapShares heap,
+        WatchRoom watchers) {
 
     PeerId self() {
         return settings.self();
@@ -45,6 +47,7 @@ record HostResources(
                 settings.chunks(),
                 settings.wallClock(),
                 settings.limits(),
+                watchers,
                 gates,
                 reopen);
     }

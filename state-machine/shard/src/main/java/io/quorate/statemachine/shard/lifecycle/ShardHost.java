@@ -36,6 +36,7 @@ import io.quorate.wal.engine.Ticker;
 import io.quorate.wal.engine.TransferBudget;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.resource.HeapShares;
+import io.quorate.wal.resource.WatchRoom;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -102,7 +103,8 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 connections.peers(),
                 connections.transport(),
                 transfers,
-                heap);
+                heap,
+                new WatchRoom(heap));
         this.idleTimes = new IdleTimeFile(directory.idleTimes());
         this.comparisons = new ReplicaComparisons(
                 new ReplicaComparisons.Host(

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Asks the application of one shard on threads that nothing but queries waits for: how long it takes for an answer is its own
@@ -44,7 +45,8 @@ public final class QueryRunner {
 
     private static final String KIND = "a query";
 
-    private record Waiting(Bytes query, long deadlineNanos, CompletableFuture<QueryResult> answer, boolean batched) {}
+    private record Waiting(
+            Supplier<QueryResult> query, long deadlineNanos, CompletableFuture<QueryResult> answer, boolean batched) {}
 
     /** One of result and failure is null. */
     private record Answered(Waiting asked, QueryResult result, Throwable failure) {
@@ -124,6 +126,10 @@ public final class QueryRunner {
 
     /** @param batched true if the answer's callbacks never block, so that the wake-ups of other answers may wait for them */
     void ask(Bytes query, long deadlineNanos, CompletableFuture<QueryResult> answer, boolean batched) {
+        ask(() -> application.apply(query), deadlineNanos, answer, batched);
+    }
+
+    void ask(Supplier<QueryResult> query, long deadlineNanos, CompletableFuture<QueryResult> answer, boolean batched) {
         queue.add(new Waiting(query, deadlineNanos, answer, batched));
         if (closed) {
             refuseAll();
@@ -205,7 +211,7 @@ public final class QueryRunner {
             return new Answered(waiting, null, late());
         }
         try {
-            return new Answered(waiting, application.apply(waiting.query()), null);
+            return new Answered(waiting, waiting.query().get(), null);
         } catch (Exception | Error failure) { // of the application: it fails that query, and no thread of ours
             return new Answered(waiting, null, closed ? interrupted(failure) : failure);
         }

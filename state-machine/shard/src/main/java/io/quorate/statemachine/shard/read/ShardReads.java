@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.RequestObserver.Source;
 import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.client.concurrent.DeferredWakeups;
 import io.quorate.statemachine.client.concurrent.SharedRounds;
+import io.quorate.statemachine.client.wire.WaitQuery;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.shard.LeaseGate;
 import io.quorate.statemachine.shard.ShardContext;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * The reads of one shard's replica: waits until the consistency that is asked for holds, then asks the application, on threads that
@@ -48,10 +50,14 @@ public final class ShardReads {
     private final LeaseGate lease;
     private final RequestMetrics requests;
     private final QueryRunner queries;
+    private final WaitingQueries waits;
     private final RoundRelay relay;
     private final Set<WaitingRead> waitingReads = ConcurrentHashMap.newKeySet();
     /** Monotonic time at which a linearizable barrier began that this replica has caught up with; NEVER before the first. */
     private final AtomicLong freshAsOfNanos = new AtomicLong(NEVER);
+
+    /** Whether this replica led, and had watchers, at the last tick. */
+    private volatile boolean led;
 
     public ShardReads(ShardContext shard, PrimaryWatch primary, LeaseGate lease, RequestMetrics requests) {
         this.requests = requests;
@@ -66,16 +72,31 @@ public final class ShardReads {
                 new RoundRelay(task -> shard.node().executors().callbacks().execute(() -> watch.run(callback, task)));
         this.queries = new QueryRunner(
                 shard.descriptor().shard(), state.reader()::query, shard.node().executors());
+        this.waits = new WaitingQueries(
+                state.reader(), state.watchers(), shard.node().watchers());
+        state.watchers().wakeOn(shard.node().executors().workers());
     }
 
     /** As {@link io.quorate.statemachine.store.hosted.ManagedShard#query}. */
     public CompletableFuture<QueryResult> query(Bytes query, ReadConsistency consistency, Duration timeout) {
+        if (WaitQuery.isOne(query)) {
+            return waits.await(
+                    WaitQuery.decode(query), timeout, run -> ask(run, consistency, timeout, new CompletableFuture<>()));
+        }
         long arrival = System.nanoTime();
-        long deadline = arrival + timeout.toNanos();
         CompletableFuture<QueryResult> answer = new CompletableFuture<>();
         if (requests.isObserving()) {
             answer.thenRun(() -> requests.answered(query, Source.QUERY, arrival));
         }
+        return ask(() -> state.reader().query(query), consistency, timeout, answer);
+    }
+
+    private CompletableFuture<QueryResult> ask(
+            Supplier<QueryResult> query,
+            ReadConsistency consistency,
+            Duration timeout,
+            CompletableFuture<QueryResult> answer) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         boolean batched = DeferredWakeups.isDeferring();
         readBarrier(consistency, deadline).whenComplete((lsn, failure) -> {
             if (failure == null) {
@@ -300,11 +321,17 @@ public final class ShardReads {
         state.appliedRevision().expire(nowNanos);
         state.reader().dropOutdatedSnapshot();
         queries.expire(nowNanos);
+        boolean leads = !state.watchers().isEmpty() && shard.leads();
+        if (led && !leads) { // A leader that was cut off hears of no further write.
+            state.watchers().wakeAll();
+        }
+        led = leads;
     }
 
     /** Answers no more queries; those that are being answered are interrupted. */
     public void close() {
         queries.close();
+        state.watchers().wakeAll();
     }
 
     /** Returns true while {@link #expire} has a deadline to watch. */

@@ -24,6 +24,7 @@ import io.quorate.statemachine.store.replica.StoredOwnedKeys;
 import io.quorate.statemachine.store.replica.StoredVersionSteps;
 import io.quorate.statemachine.store.replica.outcome.OutcomeCheck;
 import io.quorate.statemachine.store.replica.outcome.OutcomeDiffersException;
+import io.quorate.statemachine.store.watch.Watchers;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.apply.ReplicaFeed;
 import io.quorate.wal.apply.SessionLimits;
@@ -87,6 +88,7 @@ public final class AppliedState {
     private final StatePins pins = new StatePins();
     private final StoreUpkeep upkeep = new StoreUpkeep(checkpoints);
     private final ReplicaFeed feed = new ReplicaFeed();
+    private final Watchers watchers = new Watchers();
     private volatile ChainListener chainListener = ChainListener.NONE;
 
     private volatile OutcomeCheck outcomes = new OutcomeCheck();
@@ -226,6 +228,10 @@ public final class AppliedState {
     /** Returns true if an own state was closed for the trial of a received save, and nothing has replaced it yet. */
     public boolean isReleased() {
         return store instanceof OwnStateStore own && own.isReleased();
+    }
+
+    public Watchers watchers() {
+        return watchers;
     }
 
     public ReplicaFeed feed() {
@@ -408,6 +414,7 @@ public final class AppliedState {
             reader.useOutcomes(replica.recentOutcomes());
             reader.useNumbering(replica::numbering);
             replica.reportTo(feed::record);
+            replica.reportWritesTo(watchers);
             replica.reportFailuresTo(handlerFailures::ofHandler);
             replica.reportInheritedTo(feed::passOver);
             feed.jumpedTo(replica.position().lsn());
@@ -430,6 +437,7 @@ public final class AppliedState {
             unusable(); // before anybody reads
         } finally {
             use.endReplacing();
+            watchers.wakeAll();
         }
         publish();
         return Optional.of(position);
@@ -575,7 +583,11 @@ public final class AppliedState {
                     replica.position().lsn(),
                     next.standing().problem().orElseThrow());
         }
+        StateFacts before = facts;
         facts = next;
+        if (!watchers.isEmpty() && !next.answersAs(before)) {
+            watchers.wakeAll();
+        }
         reader.copying(facts.standing().copying());
         appliedLsn.advance(replica.position().lsn().value());
         appliedRevision.advance(next.numbering().revisionOf(replica.position().lsn()));

@@ -86,6 +86,11 @@ public record StateFacts(
                 Optional.of(replica.versionSteps()));
     }
 
+    /** Returns true if the same rows give each query the same answer under both facts. */
+    boolean answersAs(StateFacts other) {
+        return versions.equals(other.versions) && standing.equals(other.standing) && ownedKeys.equals(other.ownedKeys);
+    }
+
     /** While nothing is open yet. */
     static StateFacts before(LogBeginning beginning) {
         Standing standing = new Standing(beginning.standby(), false, LogHistory.NONE, Optional.empty());

@@ -3,6 +3,7 @@ package io.quorate.statemachine.store.apply;
 import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
+import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.concurrent.SharedUse;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.store.Keyspace;
@@ -41,6 +42,7 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Reads from a replica's store, while it is there and whole. Any thread. */
 public final class StateReader {
@@ -115,7 +117,12 @@ public final class StateReader {
     }
 
     /** Answers a query from one state, at or behind all that was applied before the call, and says from which. */
-    public QueryResult query(Bytes asked) {
+    public QueryResult query(Bytes query) {
+        return query(query, UnaryOperator.identity());
+    }
+
+    /** @param wrapper is put around the view that the application reads. An application with its own state has none */
+    public QueryResult query(Bytes asked, UnaryOperator<StateView> wrapper) {
         Bytes query =
                 facts.get().versions().featureLevel() >= VersionSupport.SERVICES ? asked : CallerQuery.anonymous(asked);
         StateStore open = enter();
@@ -138,10 +145,11 @@ public final class StateReader {
             if (namesKeys) {
                 checkKeys(lease.ownedKeys(), query);
             }
+            StateView rows = wrapper.apply(lease.view());
             Bytes value = KvOwnership.appliesTo(application.name()) // Its pages are bounded.
-                    ? application.query(query, KvOwnership.view(lease.ownedKeys(), lease.view()))
+                    ? application.query(query, KvOwnership.view(lease.ownedKeys(), rows))
                     : failures.inQuery(
-                            () -> WatchedView.query(lease.view(), view -> GuardedView.query(application, query, view)));
+                            () -> WatchedView.query(rows, view -> GuardedView.query(application, query, view)));
             return answer(lease.position().lsn(), value);
         } finally {
             use.exit();

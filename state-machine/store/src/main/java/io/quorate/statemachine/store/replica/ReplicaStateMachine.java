@@ -14,6 +14,7 @@ import io.quorate.statemachine.store.replica.outcome.BatchOutcome;
 import io.quorate.statemachine.store.replica.outcome.OutcomeChain;
 import io.quorate.statemachine.store.replica.outcome.OutcomeCheck;
 import io.quorate.statemachine.store.replica.outcome.OutcomeDiffersException;
+import io.quorate.statemachine.store.watch.Watchers;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.apply.RecentOutcomes;
 import io.quorate.wal.apply.SessionLimits;
@@ -86,6 +87,7 @@ public final class ReplicaStateMachine {
     private SystemState system;
     private BatchSequencer sequencer;
     private BoundedBatch bounded;
+    private Watchers watchers = new Watchers();
     private StateBatch batch;
     private BatchTransaction transaction;
     private PrefetchedView stored;
@@ -213,6 +215,11 @@ public final class ReplicaStateMachine {
     /** Reports each of the application's entries before the store has it. After a failure, an entry may be reported again. */
     public void reportTo(BiConsumer<LogEntry, ApplyResult> observer) {
         results = observer;
+    }
+
+    /** Sets who hears of each batch that the store has taken. */
+    public void reportWritesTo(Watchers ofReplica) {
+        watchers = ofReplica;
     }
 
     /** Reports each bug that the application has caught. An entry that is applied again is reported again. */
@@ -708,6 +715,7 @@ public final class ReplicaStateMachine {
         chain.ifPresent(kept -> kept.drain(position.index(), batch));
         numbering = system.numbering().get();
         bounded.commit(position);
+        watchers.written(bounded.changedKeys());
         recentOutcomes.appliedUpTo(position.lsn());
         journal.committed(List.copyOf(journaled), position.lsn(), system.need());
         begin();
