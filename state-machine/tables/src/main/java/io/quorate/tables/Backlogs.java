@@ -9,7 +9,7 @@ import io.quorate.wal.log.Bytes;
 import java.util.List;
 import java.util.Optional;
 
-/** Measures the pending events that a shard owns. */
+/** Measures the pending events that a shard owns. A dropped outbox is listed until its last event is delivered. */
 final class Backlogs {
     /** Bounds the time of one count. */
     private static final int MAX_COUNTED = 100_000;
@@ -17,8 +17,10 @@ final class Backlogs {
     private Backlogs() {}
 
     static List<Backlog> of(Layout layout, StateView view, EmitTimes times) {
-        return layout.catalog().outboxes().stream()
+        return layout.catalogs().forTools().outboxes().stream()
                 .map(outbox -> of(outbox.name(), view, times))
+                .filter(it -> it.events() > 0
+                        || !layout.isDropped(layout.outbox(it.outbox()).orElseThrow()))
                 .toList();
     }
 

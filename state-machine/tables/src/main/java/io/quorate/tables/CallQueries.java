@@ -1,6 +1,7 @@
 package io.quorate.tables;
 
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.Labels;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.rows.CallJson;
@@ -9,10 +10,9 @@ import io.quorate.tables.wire.CallQuery.Answers;
 import io.quorate.tables.wire.CallQuery.Kind;
 import io.quorate.tables.wire.CallQuery.Operation;
 import io.quorate.tables.wire.CallQuery.Preparation;
-import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.RoutingKeys;
-import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.wal.log.Bytes;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +38,7 @@ final class CallQueries {
         if (question instanceof CallQuery.Prepare prepare) {
             return Answers.PREPARATION.encode(prepare(schema, layout, prepare));
         } else if (question instanceof CallQuery.Merge merge) {
-            return merge(schema.forClients().query(merge.name()), merge);
+            return merge(schema.forClients().query(schema.firstName(merge.name())), merge);
         } else if (question instanceof CallQuery.Describe) {
             return Answers.SERVICE.encode(new CallQuery.Service(
                     schema.name(),
@@ -51,7 +51,7 @@ final class CallQueries {
     }
 
     private static Preparation prepare(Schema schema, Layout layout, CallQuery.Prepare call) {
-        Optional<Handler<?, ?>> found = find(schema.newest(), call.name());
+        Optional<Handler<?, ?>> found = find(schema.newest(), schema.firstName(call.name()));
         if (found.isEmpty()) {
             return new CallQuery.Unknown(schema.name() + " has no request " + CodecException.quote(call.name())
                     + ", but only "
@@ -61,30 +61,44 @@ final class CallQueries {
         Handler<?, ?> handler = found.get();
         Kind kind = CALLABLE.get(handler.kind());
         if (kind == null) {
-            return new CallQuery.Unknown("only the application itself may send " + handler.name());
+            return new CallQuery.Unknown("only the application itself may send " + call.name());
+        } else if (layout.isDropped(handler.type())) {
+            return new CallQuery.Unknown("version " + layout.version() + " has dropped the command " + call.name());
         }
         try {
             Request<?> request = (Request<?>) handler.requests().decode(fields(schema, call));
             Bytes bytes = schema.encode(request);
-            Catalog.CommandInfo shapes = handler.info();
             return new CallQuery.Prepared(
                     kind,
                     bytes,
-                    ShapedQuery.shapesOf(shapes.request(), shapes.result()).encode(),
+                    handler.shapes().encode(),
                     kind == Kind.QUERY_ALL ? List.of() : schema.routingKeys(RoutingKeys.ofRequest(bytes), request),
                     schema.version(),
                     layout.version(),
-                    schema.version() == 1 ? List.of() : handler.results().labels(handler.since(), any -> true));
+                    schema.version() == 1 ? List.of() : handler.results().labels(handler.since(), any -> true),
+                    renamedResult(schema, layout, handler));
         } catch (RuntimeException e) { // rowKeys() may throw anything.
-            return invalid(handler.name(), e);
+            return invalid(call.name(), e);
         }
     }
 
-    /** Takes the JSON of any version, so that a field which a later one adds breaks no caller. A failure is that of the newest. */
+    /** The JSON of a result changes with the shard's version, and not with its build. */
+    private static Optional<Shape> renamedResult(Schema schema, Layout layout, Handler<?, ?> newest) {
+        Codecs codecs = schema.declared().codecs();
+        if (!codecs.hasRenamesUpTo(layout.version())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                layout == schema.newest()
+                        ? newest.results().shape()
+                        : newest.resultShape(codecs.namedAt(layout.version())));
+    }
+
+    /** Takes the JSON of any version, so that a field which a later one adds or renames breaks no caller. A failure is that of the newest. */
     private static Bytes fields(Schema schema, CallQuery.Prepare call) {
         List<Handler<?, ?>> versions = IntStream.iterate(
                         schema.version(), version -> version >= 1, version -> version - 1)
-                .mapToObj(version -> find(schema.layout(version), call.name()))
+                .mapToObj(version -> find(schema.layout(version), schema.firstName(call.name())))
                 .<Handler<?, ?>>flatMap(Optional::stream)
                 .toList();
         Optional<CodecException> failure = Optional.empty();
@@ -137,11 +151,11 @@ final class CallQueries {
 
     private static List<Operation> operations(Layout layout) {
         return layout.requestNames().stream()
-                .sorted()
                 .flatMap(name -> find(layout, name).stream())
-                .filter(handler -> CALLABLE.containsKey(handler.kind()))
+                .filter(handler -> CALLABLE.containsKey(handler.kind()) && !layout.isDropped(handler.type()))
+                .sorted(Comparator.comparing(Handler::shownName))
                 .map(handler -> new Operation(
-                        handler.name(),
+                        handler.shownName(),
                         CALLABLE.get(handler.kind()),
                         handler.info().request(),
                         handler.info().result(),

@@ -119,9 +119,9 @@ final class CheckedCommands {
                 .isPresent();
     }
 
-    /** Reads the answer to {@link #DESCRIBE}. */
+    /** Reads the answer to {@link #DESCRIBE}. The catalog has the first names. */
     static Catalog catalogIn(Bytes answer) {
-        return DESCRIPTIONS.decode(answer).catalog();
+        return DESCRIPTIONS.decode(answer).forClients();
     }
 
     private void learn(QueryResult answer) {

@@ -77,7 +77,10 @@ final class Corrections {
         Bytes constructed = stored.table().fields.keyOf(Bytes.EMPTY, row);
         if (!constructed.equals(key)) {
             throw new CodecException("the row's constructor changes its key "
-                    + stored.table().fields.names() + " to " + StoreKeys.text(constructed));
+                    + stored.codecs()
+                            .namesOf(
+                                    stored.table().rowType,
+                                    stored.table().fields.names()) + " to " + StoreKeys.text(constructed));
         }
         return row;
     }

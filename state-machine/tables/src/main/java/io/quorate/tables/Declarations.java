@@ -12,6 +12,7 @@ import java.util.function.UnaryOperator;
  * @param dropped the version that dropped an index
  * @param importsSince the first version that accepts imports
  * @param options the first version of each of the catalog's options
+ * @param changes the renames and drops of tables, outboxes and requests
  */
 record Declarations(
         String name,
@@ -23,7 +24,8 @@ record Declarations(
         List<Handler.Declaration<?, ?>> requests,
         int importsSince,
         List<BackfillFunction<?>> backfills,
-        Map<String, Integer> options) {
+        Map<String, Integer> options,
+        PartChanges changes) {
 
     record BackfillFunction<R extends Record>(Table<?, R> table, int version, UnaryOperator<R> function) {
         /** Its name among the options of the catalog. */
@@ -34,7 +36,24 @@ record Declarations(
 
     Declarations lenient() {
         return new Declarations(
-                name, codecs.lenient(), tables, indexes, dropped, outboxes, requests, importsSince, backfills, options);
+                name,
+                codecs.lenient(),
+                tables,
+                indexes,
+                dropped,
+                outboxes,
+                requests,
+                importsSince,
+                backfills,
+                options,
+                changes);
+    }
+
+    /** Whether anything was renamed, or anything but an index dropped, up to a version. */
+    boolean hasChangesUpTo(int version) {
+        return codecs.hasRenamesUpTo(version)
+                || changes.renames().stream().anyMatch(rename -> rename.version() <= version)
+                || changes.drops().values().stream().anyMatch(dropped -> dropped <= version);
     }
 
     boolean hasIndex(Index<?> index, int version) {

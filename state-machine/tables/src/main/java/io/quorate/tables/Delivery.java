@@ -148,7 +148,7 @@ final class Delivery<E extends Record> {
 
     /** @throws Refusal if this client would read one field of an event as another */
     private void checkShapes(Catalog catalog) {
-        Shape own = schema.forClients().events(outbox).shape();
+        Shape own = schema.forClients().firstShape(outbox);
         for (Catalog.OutboxInfo stored : catalog.outboxes()) {
             Optional<Refusal> mismatch = stored.name().equals(outbox.name())
                     ? Handler.mismatch(outbox, own, stored.event())

@@ -57,7 +57,7 @@ final class Erasures {
             }
         }));
         if (!unset.isEmpty()) {
-            throw refusal(unset.get(0), "could erase it through " + handler.name(), transaction);
+            throw refusal(unset.get(0), "could erase it through " + handler.shownName(), transaction);
         }
     }
 
@@ -91,7 +91,7 @@ final class Erasures {
         Map<Field, Integer> after = before.isEmpty() ? before : filled(stored, row);
         for (Map.Entry<Field, Integer> had : before.entrySet()) {
             if (after.getOrDefault(had.getKey(), 0) < had.getValue()) {
-                throw refusal(had.getKey(), "would erase it in " + stored.table(), transaction);
+                throw refusal(had.getKey(), "would erase it in " + stored, transaction);
             }
         }
     }

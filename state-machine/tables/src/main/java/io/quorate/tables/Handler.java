@@ -14,7 +14,7 @@ import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 
 /**
- * One kind of request, with the codecs of one version. A request is a tuple of its record's simple name and its fields.
+ * One kind of request, with the codecs of one version. A request is a tuple of its record's first simple name and its fields.
  *
  * @param <Q> the request
  * @param <R> its result
@@ -44,6 +44,7 @@ final class Handler<Q, R> {
 
     private final Declaration<Q, R> declaration;
     private final String name;
+    private final String shownName;
     private final TupleCodec<Q> requests;
     private final TupleCodec<R> results;
     private final Shape shapes;
@@ -51,13 +52,19 @@ final class Handler<Q, R> {
     private final boolean namesRows;
 
     @SuppressWarnings("unchecked") // The builder's signatures make R the type argument of Request.
-    Handler(Declaration<Q, R> declaration, Codecs codecs) {
+    Handler(Declaration<Q, R> declaration, Declarations declared, int version) {
+        // A query may come before its version, and needs that version's codecs.
+        Codecs codecs = declared.codecs().at(Math.max(declaration.since(), version));
         Class<Q> type = declaration.type();
         this.declaration = declaration;
-        this.name = type.getSimpleName();
+        this.name = declared.changes().nameAt(type, PartChanges.FIRST_NAMES);
+        this.shownName = declared.changes().nameAt(type, version);
         this.requests = codecs.of(type);
         this.results = (TupleCodec<R>) codecs.of(Codecs.typeArgument(type, Request.class));
-        this.shapes = ShapedQuery.shapesOf(requests.shape(), results.shape());
+        Codecs first = codecs.namedAt(PartChanges.FIRST_NAMES);
+        this.shapes = declared.codecs().hasRenamesUpTo(Integer.MAX_VALUE)
+                ? ShapedQuery.shapesOf(first.of(type).shape(), resultShape(first))
+                : ShapedQuery.shapesOf(requests.shape(), results.shape());
         this.encodedShapes = shapes.encode();
         if (kind() != Kind.QUERY_ALL) {
             KeyFields.checkRoutingField(type, requests.shape());
@@ -69,8 +76,23 @@ final class Handler<Q, R> {
         }
     }
 
+    /** Returns the first name, which the log and the wire have in every version. */
     String name() {
         return name;
+    }
+
+    /** Returns the name in this version. */
+    String shownName() {
+        return shownName;
+    }
+
+    /** Returns the shapes that clients and shards compare. Their fields have the first names. */
+    Shape shapes() {
+        return shapes;
+    }
+
+    Shape resultShape(Codecs codecs) {
+        return codecs.of(Codecs.typeArgument(type(), Request.class)).shape();
     }
 
     Class<Q> type() {
@@ -141,7 +163,7 @@ final class Handler<Q, R> {
             in.end();
             return (Request<?>) request;
         } catch (CodecException e) {
-            throw new CodecException("bad request " + name + ": " + Refusal.reasonOf(e));
+            throw new CodecException("bad request " + shownName + ": " + Refusal.reasonOf(e));
         }
     }
 
@@ -151,12 +173,17 @@ final class Handler<Q, R> {
         try {
             return results.encode(result);
         } catch (CodecException e) {
-            throw Refusal.of(Refusal.BAD_VALUE, "bad value for the result of " + name + ": " + e.getMessage());
+            throw Refusal.of(Refusal.BAD_VALUE, "bad value for the result of " + shownName + ": " + e.getMessage());
         }
     }
 
     Catalog.CommandInfo info() {
         return new Catalog.CommandInfo(
-                name, requests.shape(), results.shape(), kind() == Kind.TIMER, kind() == Kind.MESSAGE);
+                shownName,
+                requests.shape(),
+                results.shape(),
+                kind() == Kind.TIMER,
+                kind() == Kind.MESSAGE,
+                Optional.of(name).filter(first -> !first.equals(shownName)));
     }
 }

@@ -38,7 +38,10 @@ final class HandlerFailures {
             // An exception's message may differ between JVMs, and a result must not.
             throw new Refusal(
                     Refusal.HANDLER_FAILED,
-                    "the handler of " + request + " threw " + e.getClass().getName());
+                    e instanceof DroppedPartException
+                            ? e.getMessage()
+                            : "the handler of " + request + " threw "
+                                    + e.getClass().getName());
         }
         watched.checkStore();
         return result;

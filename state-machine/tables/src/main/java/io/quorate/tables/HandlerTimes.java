@@ -36,13 +36,13 @@ final class HandlerTimes {
             code = Optional.of(refusal.code().orElse(WITHOUT_CODE));
             throw refusal;
         } finally {
-            listening.get().handled(handler.name(), source, System.nanoTime() - began, code);
+            listening.get().handled(handler.type().getSimpleName(), source, System.nanoTime() - began, code);
         }
     }
 
     void delivered(Handler<?, ?> handler, long ageMillis) {
         observer.ifPresent(listening -> listening.finished(
-                handler.name(), Source.MESSAGE, TimeUnit.MILLISECONDS.toNanos(Math.max(0, ageMillis))));
+                handler.type().getSimpleName(), Source.MESSAGE, TimeUnit.MILLISECONDS.toNanos(Math.max(0, ageMillis))));
     }
 
     static Optional<String> nameOf(Layout layout, Bytes request) {
@@ -50,7 +50,8 @@ final class HandlerTimes {
             Bytes plain = ShapedQuery.decode(request).map(ShapedQuery::query).orElse(request);
             return plain.startsWith(Reserved.MARK)
                     ? Optional.empty()
-                    : layout.findRequest(new TupleReader(plain).string()).map(Handler::name);
+                    : layout.findRequest(new TupleReader(plain).string())
+                            .map(handler -> handler.type().getSimpleName());
         } catch (CodecException malformed) {
             return Optional.empty();
         }

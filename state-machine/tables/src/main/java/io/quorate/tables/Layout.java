@@ -26,7 +26,10 @@ final class Layout {
     private final Map<Table<?, ?>, StoredTable<?>> tables = new HashMap<>();
     private final Map<Outbox<?>, TupleCodec<?>> events = new HashMap<>();
     private final Map<String, Handler<?, ?>> handlers = new HashMap<>();
+    private final Map<Class<?>, Handler<?, ?>> byClass = new HashMap<>();
+    private final Map<String, StoredTable<?>> tablesByName = new HashMap<>();
     private final List<Index<?>> indexes;
+    private final Catalogs catalogs;
     private final Catalog catalog;
     private final Bytes head;
 
@@ -39,42 +42,27 @@ final class Layout {
                 .sorted(Comparator.comparing(Index::name))
                 .toList();
         for (Handler.Declaration<?, ?> request : declared.requests()) {
-            // A query may come before its version, and needs that version's codecs.
-            Handler<?, ?> handler = new Handler<>(request, codecs(request.since()));
+            Handler<?, ?> handler = new Handler<>(request, declared, version);
             handlers.put(handler.name(), handler);
+            byClass.put(handler.type(), handler);
         }
-        List<Catalog.CommandInfo> commands = handlers.values().stream()
-                .filter(handler -> !handler.kind().isQuery() && handler.since() <= version)
-                .map(Handler::info)
-                .toList();
-        boolean timers = commands.stream().anyMatch(Catalog.CommandInfo::timer);
-        List<Catalog.TableInfo> tableInfos = new ArrayList<>();
+        // A dropped timer counts, because one may still be pending.
+        boolean timers = handlers.values().stream()
+                .anyMatch(handler -> handler.kind() == Handler.Kind.TIMER && handler.since() <= version);
         declared.tables().forEach((table, since) -> {
-            StoredTable<?> stored = bind(table, since, timers);
-            tables.put(table, stored);
-            if (stored.exists()) {
-                Shape key = codecs(since).key(table.keyType).shape();
-                tableInfos.add(
-                        new Catalog.TableInfo(table.name(), key, stored.rows().shape()));
+            if (!isDropped(table)) {
+                StoredTable<?> stored = bind(table, since, timers);
+                tables.put(table, stored);
+                declared.changes().namesUpTo(table, version).forEach(name -> tablesByName.put(name, stored));
             }
         });
-        List<Catalog.OutboxInfo> outboxInfos = new ArrayList<>();
         declared.outboxes().forEach((outbox, since) -> {
             if (since <= version) {
-                TupleCodec<?> codec = codecs(since).of(outbox.eventType);
-                events.put(outbox, codec);
-                outboxInfos.add(new Catalog.OutboxInfo(outbox.name(), codec.shape()));
+                events.put(outbox, codecs(since).of(outbox.eventType));
             }
         });
-        List<Catalog.IndexInfo> indexInfos = indexes.stream().map(Index::info).toList();
-        this.catalog = new Catalog(
-                version,
-                tableInfos,
-                indexInfos,
-                outboxInfos,
-                commands,
-                declared.importsSince() <= version,
-                declared.optionsAt(version));
+        this.catalogs = Catalogs.of(declared, version);
+        this.catalog = catalogs.stored();
         this.head = StoredCatalog.headOf(catalog);
     }
 
@@ -89,13 +77,16 @@ final class Layout {
                 .filter(index -> index.table == table)
                 .map(index -> (Index<R>) index)
                 .toList();
-        checkFields(table, table.fields, rows, table.rowType);
-        own.forEach(index -> checkFields(index, index.fields, rows, table.rowType));
+        checkFields(table, table.fields, since, table.rowType);
+        own.forEach(index -> checkFields(index, index.fields, since, table.rowType));
         List<Backfill<R>> backfills = declared.backfills().stream()
                 .filter(backfill -> backfill.table() == table && backfill.version() <= version)
                 .map(backfill -> bind((Declarations.BackfillFunction<R>) backfill, own))
                 .toList();
-        return new StoredTable<>(table, rows, own, since <= version, timers, backfills);
+        Codecs codecs = codecs(since);
+        String name = declared.changes().nameAt(table, version);
+        return new StoredTable<>(
+                table, name, codecs, codecs.key(table.keyType), rows, own, since <= version, timers, backfills);
     }
 
     private <R extends Record> Backfill<R> bind(Declarations.BackfillFunction<R> backfill, List<Index<R>> own) {
@@ -111,9 +102,10 @@ final class Layout {
         return new Backfill<>(backfill.version(), backfill.function(), rows, orders);
     }
 
-    private void checkFields(Object part, KeyFields<?> fields, TupleCodec<?> rows, Class<?> rowType) {
+    private void checkFields(Object part, KeyFields<?> fields, int since, Class<?> rowType) {
         declared.codecs().projection(rowType, fields.names()); // It rejects a nested record that gains a field.
-        List<String> stored = ((Shape.RecordOf) rows.shape())
+        List<String> stored = ((Shape.RecordOf)
+                        codecs(since).namedAt(Integer.MAX_VALUE).of(rowType).shape())
                 .fields().stream().map(Shape.Field::name).toList();
         if (!stored.containsAll(fields.names())) {
             throw new IllegalArgumentException(part + " is ordered by " + fields.names() + ", but in version " + version
@@ -127,6 +119,27 @@ final class Layout {
 
     Catalog catalog() {
         return catalog;
+    }
+
+    Catalogs catalogs() {
+        return catalogs;
+    }
+
+    /** @param part a table, an outbox or the class of a command */
+    boolean isDropped(Object part) {
+        return declared.changes().isDropped(part, version);
+    }
+
+    /** @throws DroppedPartException if {@link #isDropped} */
+    void checkNotDropped(Object part) {
+        if (isDropped(part)) {
+            String name = part instanceof Table<?, ?> table
+                    ? "table " + declared.changes().nameAt(table, version)
+                    : part instanceof Class<?> type
+                            ? "command " + byClass.get(type).shownName()
+                            : part.toString();
+            throw new DroppedPartException(name, version);
+        }
     }
 
     /** @param option a constant of {@link Catalog}, which a schema must declare only below feature level 13 */
@@ -160,6 +173,7 @@ final class Layout {
     Migration migration() {
         return new Migration(
                 version,
+                catalog.tables().stream().map(Catalog.TableInfo::storedName).toList(),
                 backfilled().stream().map(StoredTable::rewrites).toList(),
                 indexes.stream().map(index -> build(index)).toList());
     }
@@ -183,15 +197,16 @@ final class Layout {
     <R extends Record> StoredTable<R> table(Table<?, R> table) {
         StoredTable<R> stored = (StoredTable<R>) tables.get(table);
         if (stored == null) {
+            checkNotDropped(table);
             throw undeclared(table);
         }
         return stored;
     }
 
+    /** Finds a table by any name that it has had up to this version. */
     StoredTable<?> table(String name) {
-        return tables.values().stream()
-                .filter(stored -> stored.exists() && stored.table().name().equals(name))
-                .findAny()
+        return Optional.<StoredTable<?>>ofNullable(tablesByName.get(name))
+                .filter(StoredTable::exists)
                 .orElseThrow(() -> unknown("table", name));
     }
 
@@ -203,29 +218,52 @@ final class Layout {
         return (TupleCodec<E>) events.get(outbox);
     }
 
+    /** Returns the shape of an outbox's events with the first names of their fields. */
+    Shape firstShape(Outbox<?> outbox) {
+        events(outbox); // It fails if the version lacks the outbox.
+        return codecs(version)
+                .namedAt(PartChanges.FIRST_NAMES)
+                .of(outbox.eventType)
+                .shape();
+    }
+
+    /** Also finds a dropped outbox, whose last events must still be delivered. */
     Optional<Outbox<?>> outbox(String name) {
         return events.keySet().stream()
                 .filter(outbox -> outbox.name().equals(name))
                 .findAny();
     }
 
-    /** Those of all versions. */
+    /** The first names of the requests of all versions. */
     Set<String> requestNames() {
         return Set.copyOf(handlers.keySet());
     }
 
     Handler<?, ?> handler(Request<?> request) {
-        Handler<?, ?> handler = handlers.get(request.getClass().getSimpleName());
-        if (handler == null || handler.type() != request.getClass()) {
+        Handler<?, ?> handler = byClass.get(request.getClass());
+        if (handler == null) {
             throw new IllegalArgumentException(
                     request.getClass().getName() + " is not a request of the schema " + declared.name());
         }
         return handler;
     }
 
-    /** Finds a command or a timer. What else the name may be must not show, because older builds do not know that. */
+    /** Finds a command or a timer by its first name, even a dropped one. What else the name may be must not show, because older builds do not know that. */
     Handler<?, ?> command(String name) {
         return findCommand(name).orElseThrow(() -> unknown("command", name));
+    }
+
+    /** Finds a command that a client, or else a timer, may append as an entry of its own. */
+    Handler<?, ?> loggable(String name, boolean fromTimer) {
+        Handler<?, ?> handler = command(name);
+        if (handler.kind() == Handler.Kind.TIMER && !fromTimer) {
+            throw new CodecException("only a timer may send " + handler.shownName());
+        } else if (handler.kind() == Handler.Kind.MESSAGE) {
+            throw new CodecException("only a handler may send " + handler.shownName());
+        } else if (!fromTimer && isDropped(handler.type())) {
+            throw new CodecException("version " + version + " has dropped the command " + handler.shownName());
+        }
+        return handler;
     }
 
     Optional<Handler<?, ?>> findCommand(String name) {

@@ -57,7 +57,7 @@ public sealed class Reads permits Writes {
     /** Returns the row that has a key. */
     public <K extends Record, R extends Record> Optional<R> get(Table<K, R> table, K key) {
         StoredTable<R> stored = layout.table(table);
-        Bytes storeKey = table.storeKey(key);
+        Bytes storeKey = stored.storeKey(key);
         Bytes routingKey = RoutingKeys.of(storeKey, table.prefix.length());
         checkOwns(routingKey);
         // A query on all shards may ask for any key, and finds only the rows of this shard.
@@ -172,6 +172,7 @@ public sealed class Reads permits Writes {
     }
 
     final void checkReady(Range<?> range) {
+        layout.checkNotDropped(range.table);
         range.index.flatMap(this::whyUnready).ifPresent(reason -> {
             throw Refusal.of(Refusal.INDEX_NOT_READY, range.index.get() + " is not ready: " + reason);
         });

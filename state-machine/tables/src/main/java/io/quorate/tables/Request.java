@@ -12,7 +12,7 @@ import java.util.List;
  * record Pay(String customer, long number) implements Call<Order> {}
  * }</pre>
  *
- * <p>The record's simple name identifies it in the log, so it must not be renamed. Its first field is its routing key, except in a
+ * <p>The record's simple name identifies it in the log, so the schema must {@linkplain Schema.Builder#renameRequest declare a rename}. Its first field is its routing key, except in a
  * {@linkplain Schema.Builder#queryAll query on all shards}.
  *
  * @param <R> the result, or {@code Void} if there is none

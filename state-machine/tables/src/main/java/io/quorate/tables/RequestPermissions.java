@@ -1,6 +1,7 @@
 package io.quorate.tables;
 
 import io.quorate.statemachine.access.Permission;
+import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.CallQuery;
@@ -53,12 +54,11 @@ final class RequestPermissions {
 
     private static Optional<Permission> ofQuestion(Schema schema, CallQuery.Question question) {
         if (question instanceof CallQuery.Prepare prepare) {
+            String name = schema.firstName(prepare.name());
             return Optional.of(
-                    schema.newest().findCommand(prepare.name()).isPresent()
-                            ? Permission.command(prepare.name())
-                            : Permission.query(prepare.name()));
+                    schema.newest().findCommand(name).isPresent() ? Permission.command(name) : Permission.query(name));
         } else if (question instanceof CallQuery.Merge merge) {
-            return Optional.of(Permission.query(merge.name()));
+            return Optional.of(Permission.query(schema.firstName(merge.name())));
         }
         return question instanceof CallQuery.Describe ? Optional.of(Permission.DESCRIPTION) : Optional.empty();
     }
@@ -68,7 +68,7 @@ final class RequestPermissions {
     }
 
     /** Answers {@link #CATALOG}. */
-    static Bytes catalog(Layout layout) {
-        return Reserved.Description.CODEC.encode(new Reserved.Description(layout.catalog(), List.of()));
+    static Bytes catalog(Layout layout, StateView view) {
+        return Reserved.Description.CODEC.encode(layout.catalogs().describe(List.of(), view));
     }
 }

@@ -29,11 +29,12 @@ final class ReservedRequests {
 
     static Bytes query(Layout layout, Reserved query, StateView view, EmitTimes times) {
         if (query instanceof Reserved.Describe) {
-            return Description.CODEC.encode(new Description(
-                    layout.catalog(),
-                    layout.indexes().stream()
-                            .flatMap(index -> index.entries.unready(view).stream())
-                            .toList()));
+            return Description.CODEC.encode(layout.catalogs()
+                    .describe(
+                            layout.indexes().stream()
+                                    .flatMap(index -> index.entries.unready(view).stream())
+                                    .toList(),
+                            view));
         } else if (query instanceof Reserved.CountEvents) {
             return Reserved.Pending.CODEC.encode(new Reserved.Pending(Backlogs.of(layout, view, times)));
         } else if (query instanceof Reserved.Place place) {

@@ -60,10 +60,12 @@ final class RowCheck {
             return Optional.empty();
         }
         try {
-            newest.table(stored.table()).computed(row.row());
+            if (!newest.isDropped(stored.table())) {
+                newest.table(stored.table()).computed(row.row());
+            }
             return stored.misplacement(view, row.key(), row.row())
                     .map(problem -> "the row " + StoreKeys.text(StoreKeys.tail(row.key(), in.position())) + " of "
-                            + stored.table() + " is not found, because " + problem);
+                            + stored + " is not found, because " + problem);
         } catch (MustHaltException unreadable) {
             return Optional.of(unreadable.getMessage());
         }

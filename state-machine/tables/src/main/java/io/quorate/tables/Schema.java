@@ -48,8 +48,9 @@ import java.util.stream.Stream;
  * build stores and answers what the old one does, and rejects what that does not know.
  *
  * <p>A version can add tables, indexes, outboxes, requests, enum constants, records of a sealed interface, and fields at the end of a record.
- * It can drop an index. Nothing else that is stored or logged can be removed, renamed or given another type. Classes can be renamed, except for
- * requests and the records of a sealed interface. A query can be added without a version.
+ * It can rename a field, a table or a request, and drop a table, an index, an outbox or a command; a name is never used again. Nothing else that is
+ * stored or logged can be removed, renamed or given another type. Other classes can be renamed freely, except for the records of a sealed
+ * interface. A query can be added or removed without a version.
  */
 @Stable
 public final class Schema {
@@ -57,6 +58,7 @@ public final class Schema {
     private final int oldestVersion;
     private final List<Layout> layouts;
     private final Map<Class<?>, List<Table<?, ?>>> tablesByKey;
+    private final Map<String, String> firstNames = new HashMap<>();
 
     /** Knows the newest version, and skips the fields that an even newer shard has added to a result or an event. */
     private final Layout forClients;
@@ -69,6 +71,10 @@ public final class Schema {
                 .toList();
         this.forClients = new Layout(declared.lenient(), version);
         this.tablesByKey = declared.tables().keySet().stream().collect(Collectors.groupingBy(table -> table.keyType));
+        for (Handler.Declaration<?, ?> request : declared.requests()) {
+            List<String> names = declared.changes().names(request.type());
+            names.forEach(name -> firstNames.put(name, names.get(0)));
+        }
     }
 
     /**
@@ -130,6 +136,15 @@ public final class Schema {
             batch.messages().forEach(message -> decode(message.request()).ifPresent(requests::add));
         }
         return List.copyOf(requests);
+    }
+
+    Declarations declared() {
+        return declared;
+    }
+
+    /** Returns the first name of the request that has this name in any version. An unknown name is returned as it is. */
+    String firstName(String request) {
+        return firstNames.getOrDefault(request, request);
     }
 
     Layout layout(int version) {
@@ -196,6 +211,7 @@ public final class Schema {
         private final List<Handler.Declaration<?, ?>> requests = new ArrayList<>();
         private final List<Declarations.BackfillFunction<?>> backfills = new ArrayList<>();
         private final Map<String, Integer> options = new HashMap<>();
+        private final PartChanges.Builder changes = new PartChanges.Builder();
         private Codecs codecs = Codecs.NEWEST;
         private int version = 1;
         private int oldestVersion = 1;
@@ -233,12 +249,14 @@ public final class Schema {
 
         public Builder table(Table<?, ?> table) {
             tables.put(named(table), version);
+            changes.add(table, version);
             return this;
         }
 
         /** Adds an index of a table that was added before. */
         public Builder index(Index<?> index) {
             check(tables.containsKey(index.table), "add " + index.table + " before its " + index);
+            check(!changes.hasDropped(index.table), index.table + " was dropped, and cannot get the " + index);
             indexes.put(named(index), version);
             return this;
         }
@@ -254,6 +272,7 @@ public final class Schema {
 
         public Builder outbox(Outbox<?> outbox) {
             outboxes.put(named(outbox), version);
+            changes.add(outbox, version);
             return this;
         }
 
@@ -271,6 +290,63 @@ public final class Schema {
         }
 
         /**
+         * Renames a field, which has its new name in the class and in all other declarations. Rename a key's field in both the key and the row.
+         * No row is rewritten, and clients of older builds keep working. JSON requests may have either name, while results and exports
+         * have the name of the shard's version.
+         */
+        public Builder renameField(Class<? extends Record> type, String from, String to) {
+            String field = type.getSimpleName() + "." + from;
+            check(version > 1, "the rename of " + field + " must follow the version that renames it");
+            codecs = codecs.renamed(version, type, PartChanges.checkedName(from, type.getSimpleName() + "." + to), to);
+            return this;
+        }
+
+        /** Gives a table another name for operators and in refusals. Its constant keeps the first name, under which the rows are stored. */
+        public Builder renameTable(Table<?, ?> table, String to) {
+            changes.rename(table, StoreKeys.checkedName(to), version);
+            named("table " + to);
+            return this;
+        }
+
+        /** Declares the simple name that a request's class had before this version. Clients, timers and messages may still use that. */
+        public Builder renameRequest(String from, Class<? extends Request<?>> type) {
+            changes.rename(type, PartChanges.checkedName(from, type.getSimpleName()), version);
+            named("request " + from);
+            return this;
+        }
+
+        /**
+         * Deletes a table's rows and indexes. The upgrade is refused while one of the rows has a timer. Keep the table's declarations, and
+         * let handlers use it only at earlier versions.
+         */
+        public Builder dropTable(Table<?, ?> table) {
+            changes.drop(table, version);
+            indexes.keySet().stream()
+                    .filter(index -> index.table == table)
+                    .forEach(index -> dropped.putIfAbsent(index, version));
+            return this;
+        }
+
+        /** Ends the emitting of events. The upgrade is refused while some are pending, and relays still get any that come after that check. */
+        public Builder dropOutbox(Outbox<?> outbox) {
+            changes.drop(outbox, version);
+            return this;
+        }
+
+        /**
+         * Ends a command, a timer or a message: no client or handler can send or schedule it. The upgrade is refused while the shard has such a timer, or
+         * such a pending or refused message. Keep the handler, which still runs for a message from a shard at an earlier version.
+         */
+        public Builder dropCommand(Class<? extends Request<?>> type) {
+            check(
+                    requests.stream()
+                            .noneMatch(it -> it.type() == type && it.kind().isQuery()),
+                    type.getSimpleName() + " is a query; just delete it");
+            changes.drop(type, version);
+            return this;
+        }
+
+        /**
          * Applies a function once to each row that a shard has stored before this version, as to compute a field that it adds. The shard does
          * that in steps after the upgrade, and until then at each read, so no request or export sees a row without it. Rows that are written or
          * imported at this version are left as they are. Keep the function in all later builds.
@@ -284,7 +360,7 @@ public final class Schema {
          */
         public <R extends Record> Builder backfill(Table<?, R> table, UnaryOperator<R> function) {
             check(
-                    tables.getOrDefault(table, version) < version,
+                    tables.getOrDefault(table, version) < version && !changes.hasDropped(table),
                     "version " + (version - 1) + " has no " + table + " to backfill");
             Declarations.BackfillFunction<R> backfill =
                     new Declarations.BackfillFunction<>(table, version, Objects.requireNonNull(function, "function"));
@@ -360,13 +436,14 @@ public final class Schema {
                 Class<Q> type, Kind kind, BiFunction<Q, Reads, R> handler, Optional<BinaryOperator<R>> merge) {
             check(permitted.contains(type), type.getSimpleName() + " does not implement the schema's sealed interface");
             named("request " + type.getSimpleName());
+            changes.add(type, version);
             requests.add(
                     new Handler.Declaration<>(type, kind, version, Objects.requireNonNull(handler, "handler"), merge));
             return this;
         }
 
         private <T> T named(T part) {
-            check(names.add(part.toString()), part + " is declared twice");
+            check(names.add(part.toString()), part + " is declared twice" + changes.adviceOnReuse());
             return part;
         }
 
@@ -381,6 +458,7 @@ public final class Schema {
             check(
                     oldestVersion >= 1 && oldestVersion <= version,
                     "the oldest version is " + oldestVersion + ", and must be from 1 to " + version);
+            codecs.checkRenames();
             Declarations declared = new Declarations(
                     name,
                     codecs,
@@ -391,7 +469,8 @@ public final class Schema {
                     List.copyOf(requests),
                     importsSince,
                     List.copyOf(backfills),
-                    Map.copyOf(options));
+                    Map.copyOf(options),
+                    changes.build());
             return new Schema(declared, oldestVersion, version);
         }
 

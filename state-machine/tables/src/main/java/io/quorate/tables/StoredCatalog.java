@@ -83,7 +83,7 @@ final class StoredCatalog {
                 .differencesFrom(CODEC.decode(view.get(StoreKeys.CATALOG).orElseThrow()));
         return Optional.of("this build of " + schema.name() + " contradicts version " + version
                 + " of the schema, as the shard has stored it: " + String.join("; ", differences)
-                + ". Start a build that declares that version as it was, and its additions after version("
+                + ". Start a build that declares that version as it was, and its additions, renames and drops after version("
                 + (version + 1) + ")");
     }
 

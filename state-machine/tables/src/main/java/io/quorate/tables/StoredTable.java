@@ -3,6 +3,7 @@ package io.quorate.tables;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.keys.MustHaltException;
@@ -20,23 +21,38 @@ import java.util.stream.Stream;
 /**
  * A table as one version stores it. Every change of a row passes through here, so that the row's entries and timer change with it.
  *
+ * @param name the table's name in this version
+ * @param codecs those of this version, for the names of fields
  * @param exists false if a later version adds the table, which is then empty
  * @param timers whether the version has any timer
  * @param backfills those up to this version, the oldest first
  */
 record StoredTable<R extends Record>(
         Table<?, R> table,
+        String name,
+        Codecs codecs,
+        TupleCodec<?> keys,
         TupleCodec<R> rows,
         List<Index<R>> indexes,
         boolean exists,
         boolean timers,
         List<Backfill<R>> backfills) {
 
+    /** Names the table in a refusal, which must be the same in a build that knows no later name. */
+    @Override
+    public String toString() {
+        return "table " + name;
+    }
+
+    Bytes storeKey(Record key) {
+        return table.storeKey(key, keys, this);
+    }
+
     Bytes encode(R row) {
         try {
             return rows.encode(row);
         } catch (CodecException e) {
-            throw Refusal.of(Refusal.BAD_VALUE, "bad value for " + table + ": " + e.getMessage());
+            throw Refusal.of(Refusal.BAD_VALUE, "bad value for " + this + ": " + e.getMessage());
         }
     }
 
@@ -195,7 +211,10 @@ record StoredTable<R extends Record>(
             throw stranded(table.rowType, "rejects the row as it would be stored: " + Refusal.reasonOf(e));
         }
         if (!table.fields.keyOf(table.prefix, again).equals(key)) {
-            throw stranded(table.rowType, "changes the key " + table.fields.names() + " each time the row is read");
+            throw stranded(
+                    table.rowType,
+                    "changes the key " + codecs.namesOf(table.rowType, table.fields.names())
+                            + " each time the row is read");
         } else if (!table.canName(key) && transaction.get(key).isEmpty()) {
             throw stranded(table.keyType, "changes or rejects the row's key; give both records the same rule");
         }
@@ -208,7 +227,7 @@ record StoredTable<R extends Record>(
 
     private Refusal stranded(Class<?> type, String problem) {
         String owner = type == table.rowType ? "row" : "key";
-        return Refusal.of(Refusal.BAD_VALUE, "bad value for " + table + ": the " + owner + "'s constructor " + problem);
+        return Refusal.of(Refusal.BAD_VALUE, "bad value for " + this + ": the " + owner + "'s constructor " + problem);
     }
 
     /** Returns the group in which a stored row has its entry. An earlier build's constructor may have left values that this one changes. */

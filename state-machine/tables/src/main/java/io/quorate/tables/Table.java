@@ -49,7 +49,7 @@ public final class Table<K extends Record, R extends Record> {
     /**
      * Declares a table.
      *
-     * @param name lower-case letters, digits and dashes. It is part of each stored key, so it cannot change
+     * @param name lower-case letters, digits and dashes. It is part of each stored key, so it stays here after a {@linkplain Schema.Builder#renameTable rename}
      * @param key a record whose fields have the names and types of some of the row's. The first is the routing key
      * @throws IllegalArgumentException if the name is malformed, or the key does not fit the row
      */
@@ -94,11 +94,17 @@ public final class Table<K extends Record, R extends Record> {
     }
 
     Bytes storeKey(Record key) {
+        return storeKey(key, keys, this);
+    }
+
+    /** @param codec a version's codec of the key. It and the owner give the names for a refusal */
+    @SuppressWarnings("unchecked")
+    Bytes storeKey(Record key, TupleCodec<?> codec, Object owner) {
         TupleWriter out = new TupleWriter().raw(prefix);
         try {
-            keys.write(out, keyType.cast(key));
+            ((TupleCodec<K>) codec).write(out, keyType.cast(key));
         } catch (CodecException e) {
-            throw Refusal.of(Refusal.BAD_VALUE, "bad key for " + this + ": " + e.getMessage());
+            throw Refusal.of(Refusal.BAD_VALUE, "bad key for " + owner + ": " + e.getMessage());
         }
         return out.toBytes();
     }

@@ -124,18 +124,8 @@ public class TableApplication implements Application, Inspectable, MessageSender
             ReservedRequests.validate(layout, Reserved.decode(command));
         } else {
             TupleReader in = new TupleReader(command);
-            commandHandler(layout, in, false).decode(in);
+            layout.loggable(requestName(in), false).decode(in);
         }
-    }
-
-    private static Handler<?, ?> commandHandler(Layout layout, TupleReader in, boolean fromTimer) {
-        Handler<?, ?> handler = layout.command(requestName(in));
-        if (handler.kind() == Handler.Kind.TIMER && !fromTimer) {
-            throw new CodecException("only a timer may send " + handler.name());
-        } else if (handler.kind() == Handler.Kind.MESSAGE) {
-            throw new CodecException("only a handler may send " + handler.name());
-        }
-        return handler;
     }
 
     private static String requestName(TupleReader in) {
@@ -195,7 +185,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
         }
         TupleReader in = new TupleReader(command);
         Handler<?, ?> handler =
-                commandHandler(layout, in, entry.record().timer().isPresent());
+                layout.loggable(requestName(in), entry.record().timer().isPresent());
         CommandContext context = CommandContext.of(entry, handler.name());
         if (transaction.featureLevel() >= VersionSupport.SERVICES && handler.kind() == Handler.Kind.COMMAND) {
             in.observe(context.erasures.observerOf(handler));
@@ -256,7 +246,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
             return result;
         };
         return layout.has(Catalog.REFUSE_ON_EXCEPTION, transaction)
-                ? HandlerFailures.contain(handler.name(), context.entry, transaction, call)
+                ? HandlerFailures.contain(handler.shownName(), context.entry, transaction, call)
                 : call.apply(transaction);
     }
 
@@ -324,6 +314,12 @@ public class TableApplication implements Application, Inspectable, MessageSender
         return StoredCatalog.objection(schema, view);
     }
 
+    @Internal
+    @Override
+    public final List<String> upgradeObjections(int from, int to, StateView view, PendingTimers timers) {
+        return PendingWork.objections(schema.declared(), from, to, view, timers);
+    }
+
     @Override
     public final void reportUnnamedKeysTo(Consumer<String> listener) {
         unnamedKeys = Optional.of(listener);
@@ -375,7 +371,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
         if (query.startsWith(CallQuery.START)) {
             return CallQueries.answer(schema, layout, query);
         } else if (query.equals(RequestPermissions.CATALOG)) {
-            return RequestPermissions.catalog(layout);
+            return RequestPermissions.catalog(layout, view);
         } else if (query.startsWith(RowQuery.START)) {
             return RowQueries.answer(layout, query, view);
         } else if (query.startsWith(Messages.START)) {

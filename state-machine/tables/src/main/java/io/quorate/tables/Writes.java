@@ -25,7 +25,8 @@ import java.util.random.RandomGenerator;
  * {@link #emit}.
  *
  * <p>A method throws a {@link Refusal}, and has then changed nothing, if a value cannot be stored, or if a key or an event belongs to another
- * shard. Using a table, an index or an outbox before the version that adds it is a bug, and halts the replica.
+ * shard. Using a table, an index or an outbox before the version that adds it is a bug, and halts the replica. Using one after
+ * the version that drops it is a failure of the handler.
  */
 @Stable
 public final class Writes extends Reads {
@@ -83,12 +84,12 @@ public final class Writes extends Reads {
         Bytes key = table.fields.keyOf(table.prefix, row);
         ownedRoutingKey(key, table.prefix);
         if (!replaces && transaction.get(key).isPresent()) {
-            throw Refusal.of(Refusal.DUPLICATE_KEY, table + " already has a row with this key");
+            throw Refusal.of(Refusal.DUPLICATE_KEY, stored + " already has a row with this key");
         }
         if (value.length() > MAX_ROW_BYTES
                 && transaction.featureLevel() >= VersionSupport.SERVICES
                 && value.length() > transaction.get(key).map(Bytes::length).orElse(0)) {
-            throw Refusal.of(Refusal.BAD_VALUE, "a row of " + table + " exceeds " + MAX_ROW_BYTES + " bytes");
+            throw Refusal.of(Refusal.BAD_VALUE, "a row of " + stored + " exceeds " + MAX_ROW_BYTES + " bytes");
         }
         context.erasures.check(stored, key, value, transaction);
         stored.put(transaction, key, row, value);
@@ -98,7 +99,7 @@ public final class Writes extends Reads {
     /** Deletes a row and cancels its timer. Returns false if there was no such row. */
     public <K extends Record> boolean delete(Table<K, ?> table, K key) {
         StoredTable<?> stored = writable(table);
-        Bytes storeKey = table.storeKey(key);
+        Bytes storeKey = stored.storeKey(key);
         ownedRoutingKey(storeKey, table.prefix);
         Optional<Bytes> value = transaction.get(storeKey);
         value.ifPresent(present -> context.erasures.deleted(stored, storeKey, present));
@@ -114,21 +115,22 @@ public final class Writes extends Reads {
      * @throws Refusal if the row does not exist, so put it first; or if the request has another routing key, or takes more than about 200 KiB
      */
     public <K extends Record> void schedule(Table<K, ?> table, K key, Duration delay, Request<?> request) {
-        writable(table);
+        StoredTable<?> stored = writable(table);
         Handler<?, ?> handler = layout.handler(request);
+        layout.checkNotDropped(handler.type());
         if (handler.kind() != Handler.Kind.TIMER || handler.since() > version()) {
             throw new IllegalStateException(handler.name() + " is not declared as a timer in version " + version());
         }
-        Bytes id = table.storeKey(key);
+        Bytes id = stored.storeKey(key);
         Bytes routingKey = ownedRoutingKey(id, table.prefix);
-        Bytes command = encoded("timer " + handler.name(), () -> handler.encode(request));
+        Bytes command = encoded("timer " + handler.shownName(), () -> handler.encode(request));
         context.erasures.checkForwarded(layout, handler, command, transaction);
         if (transaction.get(id).isEmpty()) {
-            throw Refusal.of(Refusal.BAD_VALUE, "a timer needs its row in " + table);
+            throw Refusal.of(Refusal.BAD_VALUE, "a timer needs its row in " + stored);
         } else if (!RoutingKeys.ofRequest(command).equals(routingKey)) {
             throw Refusal.of(
                     Refusal.BAD_VALUE,
-                    "the first field of " + handler.name() + " must be the routing key of its row in " + table);
+                    "the first field of " + handler.shownName() + " must be the routing key of its row in " + stored);
         } else if (delay.compareTo(LONGEST_DELAY) > 0) {
             throw Refusal.of(Refusal.BAD_VALUE, "the delay of a timer exceeds " + LONGEST_DELAY.toDays() + " days");
         } else if ((long) id.length() + command.length() + routingKey.length() > Timers.MAX_BYTES) {
@@ -140,14 +142,14 @@ public final class Writes extends Reads {
 
     /** Cancels a row's timer, even if it is due already. Returns false if none was pending. */
     public <K extends Record> boolean cancel(Table<K, ?> table, K key) {
-        writable(table);
-        Bytes id = table.storeKey(key);
+        Bytes id = writable(table).storeKey(key);
         ownedRoutingKey(id, table.prefix);
         return transaction.timers().cancel(id);
     }
 
     /** Stores an event for the outbox's relay. */
     public <E extends Record> void emit(Outbox<E> outbox, E event) {
+        layout.checkNotDropped(outbox);
         Bytes value = encoded(outbox, () -> layout.events(outbox).encode(event));
         if (events == 0) {
             eventRevision = Revisions.ofEvents(revision(), entry, transaction);
@@ -172,12 +174,13 @@ public final class Writes extends Reads {
      */
     public void send(Request<?> command) {
         Handler<?, ?> handler = layout.handler(command);
+        layout.checkNotDropped(handler.type());
         if (handler.kind() != Handler.Kind.MESSAGE && handler.kind() != Handler.Kind.COMMAND) {
             throw new IllegalStateException(handler.name() + " is declared neither as a message nor as a command");
         } else if (handler.since() > version()) {
             throw layout.lacks("the request " + handler.name());
         }
-        Bytes request = encoded("message " + handler.name(), () -> handler.encode(command));
+        Bytes request = encoded("message " + handler.shownName(), () -> handler.encode(command));
         context.erasures.checkForwarded(layout, handler, request, transaction);
         if (request.length() > MAX_MESSAGE_BYTES) {
             throw Refusal.of(Refusal.BAD_VALUE, "a message exceeds " + MAX_MESSAGE_BYTES + " bytes");
@@ -218,6 +221,7 @@ public final class Writes extends Reads {
 
     @Override
     void checkReadable(Range<?> range) {
+        layout.checkNotDropped(range.table);
         if (range.index.isPresent() && !layout.has(range.index.get())) {
             // A refusal would differ from the result of a replica that has the older build.
             throw layout.lacks(range.index.get());

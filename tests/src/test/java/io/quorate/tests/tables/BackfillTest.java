@@ -210,7 +210,7 @@ class BackfillTest {
 
             assertThat(full.unready().get(0).duplicates()).isNotEmpty();
             assertThat(Reserved.Description.CODEC.decode(limited))
-                    .isEqualTo(new Reserved.Description(full.catalog(), List.of()));
+                    .isEqualTo(new Reserved.Description(full.catalog(), List.of(), Optional.empty()));
         }
     }
 

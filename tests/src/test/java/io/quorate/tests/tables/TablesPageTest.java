@@ -40,6 +40,9 @@ class TablesPageTest {
             }
             """;
 
+    /** The schema with renames and drops, which {@link RenameAndDropTest} runs. */
+    private static final Path RENAMES = Path.of("src/test/java/io/quorate/tests/tables/Shop.java");
+
     enum Page {
         TABLES("tables.md", "orders", "Orders"),
         MESSAGES("messages.md", "bank", "Bank");
@@ -75,7 +78,7 @@ class TablesPageTest {
     @ParameterizedTest
     @EnumSource
     void eachParagraphOfAnExcerptIsInTheExample(Page page) throws IOException {
-        String example = Files.readString(page.example());
+        String example = Files.readString(page.example()) + Files.readString(RENAMES);
         for (MatchResult block : blocks(page, false)) {
             assertThat(example).containsIgnoringWhitespaces(block.group(1).split("\n\n"));
         }

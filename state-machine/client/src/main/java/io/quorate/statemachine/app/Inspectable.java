@@ -4,6 +4,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 
@@ -81,6 +82,17 @@ public interface Inspectable {
     /** Says why this build cannot work with a state at all. A replica asks when it opens the state, and then halts. It must read little. */
     default Optional<String> incompatibility(StateView view) {
         return Optional.empty();
+    }
+
+    /** The timers that a shard will fire. */
+    interface PendingTimers {
+        /** Passes on the id and the command of each. */
+        void forEach(BiConsumer<Bytes, Bytes> timer);
+    }
+
+    /** Says why a shard must not go from one apply version to a later one yet, in a sentence for each cause. The leader asks before it logs that. */
+    default List<String> upgradeObjections(int from, int to, StateView view, PendingTimers timers) {
+        return List.of();
     }
 
     /**

@@ -13,6 +13,7 @@ import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.FullForm;
 import io.quorate.tables.wire.RefusalText;
+import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
@@ -58,14 +59,24 @@ public final class JsonCall {
         return shard.append(prepared.request(), concern, timeLeft())
                 .thenCompose(first -> FullForm.after(
                         first,
-                        () -> TableService.catalog(shard).thenApply(this::fullForm),
+                        () -> TableService.description(shard).thenApply(this::fullForm),
                         full -> shard.append(full, concern, timeLeft())))
                 .thenApply(outcome -> advised(shard, outcome));
     }
 
+    /** The JSON may have the fields' present names, or their first. */
+    private Optional<Bytes> fullForm(Reserved.Description shard) {
+        try {
+            return fullForm(shard.catalog());
+        } catch (CodecException otherNames) {
+            return fullForm(shard.forClients());
+        }
+    }
+
     private Optional<Bytes> fullForm(Catalog catalog) {
+        String logged = new TupleReader(prepared.request()).string();
         return catalog.commands().stream()
-                .filter(command -> command.name().equals(name))
+                .filter(command -> command.loggedName().equals(logged))
                 .map(command -> CallJson.fullForm(command.request(), json, prepared.request()))
                 .filter(full -> !full.equals(prepared.request()))
                 .findAny();
@@ -114,7 +125,8 @@ public final class JsonCall {
     /** Returns an encoded result as JSON, or empty if its type is {@code Void}. */
     public Optional<String> json(Bytes result) {
         try {
-            Shape shape = ShapedQuery.resultIn(Shape.decode(prepared.shapes()));
+            Shape shape =
+                    prepared.renamedResult().orElseGet(() -> ShapedQuery.resultIn(Shape.decode(prepared.shapes())));
             Labels labels = Labels.of(shape, prepared.resultLabels());
             return shape == Shape.Scalar.VOID
                     ? Optional.empty()

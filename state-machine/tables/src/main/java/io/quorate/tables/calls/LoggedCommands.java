@@ -89,9 +89,8 @@ public final class LoggedCommands {
     /** @throws CodecException if the catalog has no such command */
     static String command(Catalog catalog, Bytes command) {
         TupleReader in = new TupleReader(command);
-        String name = in.string();
-        Shape shape = find(catalog.commands(), Catalog.CommandInfo::name, name).request();
-        return named(name, shape, in.rest());
+        Catalog.CommandInfo info = find(catalog.commands(), Catalog.CommandInfo::loggedName, in.string());
+        return named(info.name(), info.request(), in.rest());
     }
 
     private static String reserved(Catalog catalog, Bytes entry) {
@@ -107,7 +106,7 @@ public final class LoggedCommands {
         } else if (entry.startsWith(NodeCommands.CORRECTION)) {
             return correction(catalog, Correction.decode(entry).orElseThrow());
         } else if (Reserved.decode(entry) instanceof Reserved.Insert insert) {
-            Catalog.TableInfo table = find(catalog.tables(), Catalog.TableInfo::name, insert.table());
+            Catalog.TableInfo table = find(catalog.tables(), Catalog.TableInfo::storedName, insert.table());
             ObjectNode json = JSON.objectNode();
             ArrayNode rows = json.putObject(LIBRARY + "Insert")
                     .put("table", table.name())
@@ -119,7 +118,7 @@ public final class LoggedCommands {
     }
 
     private static String correction(Catalog catalog, Correction correction) {
-        Catalog.TableInfo table = find(catalog.tables(), Catalog.TableInfo::name, correction.table());
+        Catalog.TableInfo table = find(catalog.tables(), Catalog.TableInfo::storedName, correction.table());
         ObjectNode json = JSON.objectNode();
         ObjectNode fields = json.putObject(LIBRARY + (correction.row().isPresent() ? "Put" : "Delete"))
                 .put("table", table.name())

@@ -113,12 +113,12 @@ public final class LostMessages {
     private Lost describe(Message message) {
         TupleReader in = new TupleReader(message.request());
         String name = in.string();
-        String fields = catalog.commands().stream()
-                .filter(command -> command.name().equals(name))
-                .findAny()
-                .map(command -> fields(command, in.rest()))
-                .orElse("null");
-        return new Lost(name, fields, Instant.ofEpochMilli(message.sentMillis()));
+        Optional<Catalog.CommandInfo> known = catalog.commands().stream()
+                .filter(command -> command.loggedName().equals(name))
+                .findAny();
+        String fields = known.map(command -> fields(command, in.rest())).orElse("null");
+        return new Lost(
+                known.map(Catalog.CommandInfo::name).orElse(name), fields, Instant.ofEpochMilli(message.sentMillis()));
     }
 
     private static String fields(Catalog.CommandInfo command, Bytes encoded) {

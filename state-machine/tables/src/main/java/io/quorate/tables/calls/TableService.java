@@ -115,9 +115,13 @@ public final class TableService {
     }
 
     static CompletableFuture<Catalog> catalog(ShardClient shard) {
+        return description(shard).thenApply(Reserved.Description::catalog);
+    }
+
+    static CompletableFuture<Reserved.Description> description(ShardClient shard) {
         return shard.query(new Reserved.Describe().encode(), ReadConsistency.EVENTUAL, ReadPreference.PRIMARY_PREFERRED)
                 .thenApply(QueryResult::value)
-                .thenApply(answer -> DESCRIPTIONS.decode(answer).catalog());
+                .thenApply(DESCRIPTIONS::decode);
     }
 
     /** Continues a query that the application has rejected or failed at. */

@@ -14,29 +14,74 @@ import java.util.Map;
  */
 public final class Codecs {
     /** Knows every field, constant and record, and refuses input that has more. */
-    public static final Codecs NEWEST = new Codecs(Map.of(), Integer.MAX_VALUE, Mode.STRICT);
+    public static final Codecs NEWEST =
+            new Codecs(Map.of(), List.of(), Integer.MAX_VALUE, Integer.MAX_VALUE, Mode.STRICT);
 
     /** A field of a record, a constant of an enum, or a permitted record of a sealed interface. */
     private record Member(Class<?> owner, String name) {}
 
     private final Map<Member, Integer> additions;
+    private final List<FieldRename> renames;
     private final int version;
+    /** The version whose names the fields have. */
+    private final int names;
+
     private final Mode mode;
 
-    private Codecs(Map<Member, Integer> additions, int version, Mode mode) {
+    private Codecs(Map<Member, Integer> additions, List<FieldRename> renames, int version, int names, Mode mode) {
         this.additions = additions;
+        this.renames = renames;
         this.version = version;
+        this.names = names;
         this.mode = mode;
     }
 
     /** Declares the version that added fields to a record, constants to an enum, or records, by simple name, to a sealed interface. */
-    public Codecs added(int since, Class<?> type, String... names) {
+    public Codecs added(int since, Class<?> type, String... members) {
         Map<Member, Integer> more = new HashMap<>(additions);
-        for (String name : names) {
+        for (String name : members) {
             positionOf(type, name);
             more.put(new Member(type, name), since);
         }
-        return new Codecs(more, version, mode);
+        return new Codecs(more, renames, version, names, mode);
+    }
+
+    /** Declares the version that renamed a field. Call this in the order of the versions, and then {@link #checkRenames}. */
+    public Codecs renamed(int since, Class<?> record, String from, String to) {
+        componentsOf(record);
+        List<FieldRename> more = new ArrayList<>(renames);
+        more.add(new FieldRename(since, record, from, to));
+        return new Codecs(additions, more, version, names, mode);
+    }
+
+    /** @throws IllegalArgumentException unless the renames lead to the fields that the classes have */
+    public void checkRenames() {
+        renames.stream()
+                .map(FieldRename::type)
+                .distinct()
+                .forEach(type -> FieldRename.check(renames, type, this::since));
+    }
+
+    public boolean hasRenamesUpTo(int applyVersion) {
+        return renames.stream().anyMatch(rename -> rename.version() <= applyVersion);
+    }
+
+    /** Keeps the fields and their bytes, but gives them the names of another version. */
+    public Codecs namedAt(int applyVersion) {
+        return new Codecs(additions, renames, version, applyVersion, mode);
+    }
+
+    /** Translates the names that fields have in their class to those of these codecs. */
+    public List<String> namesOf(Class<?> record, List<String> fields) {
+        return fields.stream().map(field -> nameOf(record, field)).toList();
+    }
+
+    private String nameOf(Class<?> record, String field) {
+        return FieldRename.nameAt(renames, record, field, names);
+    }
+
+    private int since(Class<?> owner, String name) {
+        return additions.getOrDefault(new Member(owner, name), 0);
     }
 
     /**
@@ -44,12 +89,12 @@ public final class Codecs {
      * is written and are zero in what is read. Input that has them is refused, as are later constants and records.
      */
     public Codecs at(int applyVersion) {
-        return new Codecs(additions, applyVersion, mode);
+        return new Codecs(additions, renames, applyVersion, applyVersion, mode);
     }
 
     /** Skips unknown trailing fields, as a client must when the shard is newer. */
     public Codecs lenient() {
-        return new Codecs(additions, version, Mode.LENIENT);
+        return new Codecs(additions, renames, version, names, Mode.LENIENT);
     }
 
     public <T> TupleCodec<T> of(Class<T> type) {
@@ -136,7 +181,6 @@ public final class Codecs {
     }
 
     private ElementBuilder builder(Mode recordMode) {
-        return new ElementBuilder(
-                (owner, name) -> additions.getOrDefault(new Member(owner, name), 0), version, recordMode);
+        return new ElementBuilder(this::since, this::nameOf, version, recordMode);
     }
 }

@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.ToIntBiFunction;
 
 /** Finds the element for a Java type, and rejects a type that cannot be stored. */
@@ -78,11 +79,20 @@ final class ElementBuilder {
     final Map<Shape, Source> sources = new IdentityHashMap<>();
 
     private final ToIntBiFunction<Class<?>, String> since;
+    private final BiFunction<Class<?>, String, String> names;
     private final int version;
     private final Mode mode;
 
-    /** @param since the version that added a member to a class, or 0 */
-    ElementBuilder(ToIntBiFunction<Class<?>, String> since, int version, Mode mode) {
+    /**
+     * @param since the version that added a member to a class, or 0
+     * @param names the name that a field of a class has in shapes and messages
+     */
+    ElementBuilder(
+            ToIntBiFunction<Class<?>, String> since,
+            BiFunction<Class<?>, String, String> names,
+            int version,
+            Mode mode) {
+        this.names = names;
         this.since = since;
         this.version = version;
         this.mode = mode;
@@ -209,7 +219,7 @@ final class ElementBuilder {
             versions.add(added);
             components.add(element);
             if (added <= version) {
-                known.add(new Shape.Field(component.getName(), element.shape));
+                known.add(new Shape.Field(names.apply(type.raw(), component.getName()), element.shape));
             }
         }
         Shape.RecordOf shape = new Shape.RecordOf(known);
@@ -219,14 +229,14 @@ final class ElementBuilder {
 
     private Element sealedOf(JavaType sealed, int depth) {
         Class<?> type = sealed.raw();
-        List<String> names = memberNames(type);
+        List<String> members = memberNames(type);
         Map<String, Element> cases = new HashMap<>();
         for (JavaType member : sealed.permitted()) {
             String name = member.raw().getSimpleName();
             if (!RecordAccess.fits(member.raw()) && !member.raw().isEnum()) {
                 throw cannotStore(
                         type.getSimpleName(), "it permits " + name + ", which is not a record" + advice(member.raw()));
-            } else if (names.indexOf(name) != names.lastIndexOf(name)) {
+            } else if (members.indexOf(name) != members.lastIndexOf(name)) {
                 throw cannotStore(type.getSimpleName(), "it permits two records named " + name);
             } else if (since.applyAsInt(type, name) <= version) {
                 cases.put(

@@ -35,6 +35,7 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.VersionSupport;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Answers the requests of {@link Messages}. A bad one causes a {@link CodecException}. */
 public final class MessageRequests {
@@ -177,6 +178,15 @@ public final class MessageRequests {
             return RawPage.CODEC.encode(MessageLosses.page(view, read));
         }
         throw new CodecException("a reserved command was sent as a query");
+    }
+
+    /** Passes on the request of each pending message, and of each refused one that the shard owns. */
+    public static void forEachKept(StateView view, Consumer<Bytes> pending, Consumer<Bytes> refused) {
+        MessageQueue.scan(view, Messages.Id.NONE, message -> {
+            pending.accept(message.request());
+            return true;
+        });
+        RefusedMessages.forEach(view, refused);
     }
 
     private static boolean isInUse(Catalog catalog, StateView view) {

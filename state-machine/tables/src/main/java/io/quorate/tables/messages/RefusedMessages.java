@@ -21,6 +21,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.VersionSupport;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Keeps the messages that their handlers have refused, for an operator. They are the events of an outbox, so a split divides them.
@@ -128,6 +129,13 @@ public final class RefusedMessages {
         long[] count = {0};
         ALL.scan(view, (key, row) -> ++count[0] < MAX_COUNTED);
         return count[0] < MAX_COUNTED ? count[0] : Math.max(summed[0], count[0]);
+    }
+
+    static void forEach(StateView view, Consumer<Bytes> request) {
+        ALL.scan(view, (key, row) -> {
+            request.accept(Refused.CODEC.decode(row).request());
+            return true;
+        });
     }
 
     static RawPage page(StateView view, Optional<Bytes> after) {

@@ -17,10 +17,11 @@ import java.util.function.BiConsumer;
  * Brings the rows and indexes from one version to a later one. A new index is first maintained by writes, then filled in steps, and only then read.
  * Its position is in the store, so a build continues after a crash, after a further raise, and in both halves of a split.
  *
+ * @param tables the stored names of the version's tables
  * @param rewrites those of the tables that have a backfill up to the version, by name
  * @param builds those of the version's indexes, by name
  */
-public record Migration(int version, List<Rewrite> rewrites, List<Build> builds) {
+public record Migration(int version, List<String> tables, List<Rewrite> rewrites, List<Build> builds) {
     /** @param version that of the table's latest backfill */
     public record Rewrite(String table, int version, BiConsumer<StateTransaction, RawRow> action) {}
 
@@ -32,6 +33,12 @@ public record Migration(int version, List<Rewrite> rewrites, List<Build> builds)
         for (Build old : from.builds) {
             if (!has(old.index())) {
                 old.entries().drop(transaction);
+            }
+        }
+        for (String table : from.tables) {
+            if (!tables.contains(table)) {
+                transaction.deleteRange(rowsOf(table), Optional.of(TupleWriter.endOf(rowsOf(table))));
+                transaction.delete(StoreKeys.backfill(table));
             }
         }
         for (Rewrite rewrite : rewrites) {

@@ -97,9 +97,9 @@ public final class RowEditor {
     private Edited send(Bytes key, Optional<List<Bytes>> shown, Optional<List<Bytes>> fields) {
         Bytes routingKey = RoutingKeys.of(key, 0);
         Optional<Bytes> row = fields.map(this::tuple);
-        Optional<Bytes> present = check(routingKey, new RowQuery.Check(table.name(), key, row));
+        Optional<Bytes> present = check(routingKey, new RowQuery.Check(table.storedName(), key, row));
         requireAsShown(key, shown, present);
-        Correction correction = new Correction(table.name(), key, present.map(StoreKeys::fingerprint), row);
+        Correction correction = new Correction(table.storedName(), key, present.map(StoreKeys::fingerprint), row);
         AppendOutcome outcome =
                 shards.append(List.of(routingKey), correction.encode()).join();
         if (!(outcome instanceof AppendOutcome.Committed done)) {

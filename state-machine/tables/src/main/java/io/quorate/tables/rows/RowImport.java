@@ -47,6 +47,7 @@ final class RowImport {
 
     private final TableShards shards;
     private final TableInfo table;
+    private final Shape firstNames;
     private final int routingField;
     private final boolean places;
     private final LongConsumer progress;
@@ -55,8 +56,12 @@ final class RowImport {
     private long inserted;
     private long present;
 
-    /** @param places whether there are several shards to choose from */
-    RowImport(TableShards shards, TableInfo table, boolean places, LongConsumer progress) {
+    /**
+     * @param firstNames the row's shape before any rename of a field, which an older export has
+     * @param places whether there are several shards to choose from
+     */
+    RowImport(TableShards shards, TableInfo table, Shape firstNames, boolean places, LongConsumer progress) {
+        this.firstNames = firstNames;
         this.places = places;
         this.shards = shards;
         this.table = table;
@@ -100,10 +105,22 @@ final class RowImport {
     }
 
     private Line parse(long number, String text) {
-        List<Bytes> elements = JsonToTuple.row((Shape.RecordOf) table.row(), text);
+        List<Bytes> elements = elements(text);
         TupleWriter row = new TupleWriter();
         elements.forEach(row::raw);
         return new Line(number, RoutingKeys.of(elements.get(routingField), 0), row.toBytes());
+    }
+
+    private List<Bytes> elements(String text) {
+        try {
+            return JsonToTuple.row((Shape.RecordOf) table.row(), text);
+        } catch (CodecException withPresentNames) {
+            try {
+                return JsonToTuple.row((Shape.RecordOf) firstNames, text);
+            } catch (CodecException withFirstNames) {
+                throw withPresentNames;
+            }
+        }
     }
 
     private void replaceSent(List<Line> window) {
@@ -115,8 +132,9 @@ final class RowImport {
     /** A row's constructor may change its routing key, and only the nodes have that code. */
     private List<Line> place(List<Line> window) {
         List<Line> lines = new ArrayList<>(window);
-        Bytes query =
-                new Reserved.Place(table.name(), lines.stream().map(Line::row).toList()).encode();
+        Bytes query = new Reserved.Place(
+                        table.storedName(), lines.stream().map(Line::row).toList())
+                .encode();
         try {
             shards.narrow(lines.get(0).routingKey())
                     .queryAll(query, Reserved.Placed.CODEC::decode, Map.of())
@@ -158,7 +176,7 @@ final class RowImport {
         List<Batch> batches = new ArrayList<>();
         for (List<Line> batch : byShard.values()) {
             Bytes command = new Reserved.Insert(
-                            table.name(), batch.stream().map(Line::row).toList())
+                            table.storedName(), batch.stream().map(Line::row).toList())
                     .encode();
             batches.add(new Batch(
                     batch, shards.append(batch.stream().map(Line::routingKey).toList(), command), WINDOW_BYTES));
@@ -209,7 +227,7 @@ final class RowImport {
             Bytes part = row.slice(from, last ? row.length() - from : partBytes);
             CompletableFuture<AppendOutcome> outcome = shards.append(
                     List.of(line.routingKey()),
-                    new Reserved.InsertPart(table.name(), id, from / partBytes, part, last).encode());
+                    new Reserved.InsertPart(table.storedName(), id, from / partBytes, part, last).encode());
             if (last
                     || !(outcome.join() instanceof AppendOutcome.Committed done)
                     || done.result().refused()) {

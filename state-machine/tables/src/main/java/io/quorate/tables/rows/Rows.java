@@ -249,7 +249,17 @@ public final class Rows {
                                 + catalog.version() + "; run 'quorate shards upgrade " + shard + "' first");
             }
         });
-        return new RowImport(shards, info, descriptions.size() > 1, progress).run(new TextInput(in, true));
+        return new RowImport(shards, info, withFirstNames(info), descriptions.size() > 1, progress)
+                .run(new TextInput(in, true));
+    }
+
+    /** All shards have this table, so any will do. */
+    private Shape withFirstNames(TableInfo info) {
+        return descriptions.values().iterator().next().forClients().tables().stream()
+                .filter(table -> table.name().equals(info.storedName()))
+                .findAny()
+                .orElseThrow()
+                .row();
     }
 
     static List<Shape.Field> keyFields(TableInfo table) {
@@ -262,7 +272,7 @@ public final class Rows {
 
     private TableInfo table(String name) {
         return catalog.tables().stream()
-                .filter(table -> table.name().equals(name))
+                .filter(table -> table.name().equals(name) || table.storedName().equals(name))
                 .findAny()
                 .orElseThrow(() -> new RowsException(
                         Reason.NOT_FOUND,

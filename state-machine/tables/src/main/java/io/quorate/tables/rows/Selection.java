@@ -39,7 +39,7 @@ public record Selection(String table, Optional<String> index, List<String> prefi
             return Rows.keyFields(info);
         }
         List<Catalog.IndexInfo> own = catalog.indexes().stream()
-                .filter(each -> each.table().equals(table))
+                .filter(each -> each.table().equals(info.name()))
                 .toList();
         return own.stream()
                 .filter(each -> each.name().equals(index.get()))
@@ -65,7 +65,7 @@ public record Selection(String table, Optional<String> index, List<String> prefi
         }
         List<RowQuery.Condition> conditions = new ArrayList<>();
         where.forEach((name, text) -> conditions.add(condition(info, position(info, name), text)));
-        return new RowQuery.Filter(table, index, start.toBytes(), conditions);
+        return new RowQuery.Filter(info.storedName(), index, start.toBytes(), conditions);
     }
 
     RowsException wrongNumberOfValues(List<Shape.Field> order) {

@@ -54,6 +54,7 @@ public record CallQuery(Question question) {
      * @param version the newest that the build knows
      * @param shardVersion the one at which the replica describes the request
      * @param resultLabels none from a replica of 0.8
+     * @param renamedResult the result's shape with the names of the shard's version, if {@code shapes} may have other ones
      */
     public record Prepared(
             Kind kind,
@@ -62,7 +63,8 @@ public record CallQuery(Question question) {
             List<Bytes> routingKeys,
             int version,
             int shardVersion,
-            List<Label> resultLabels)
+            List<Label> resultLabels,
+            Optional<Shape> renamedResult)
             implements Preparation {}
 
     /** The build has no such request, or no client may send it. */

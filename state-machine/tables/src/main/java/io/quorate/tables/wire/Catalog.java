@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -32,8 +33,17 @@ public record Catalog(
         String name();
     }
 
-    /** Both shapes are those of records. The key's fields are fields of the row, and the first is the routing field. */
-    public record TableInfo(String name, Shape key, Shape row) implements Named {}
+    /**
+     * Both shapes are those of records. The key's fields are fields of the row, and the first is the routing field.
+     *
+     * @param firstName present if the table was renamed
+     */
+    public record TableInfo(String name, Shape key, Shape row, Optional<String> firstName) implements Named {
+        /** Returns the name in the keys, which a shard of any version knows. */
+        public String storedName() {
+            return firstName.orElse(name);
+        }
+    }
 
     /** An index on some fields of a table's rows. */
     public record IndexInfo(String name, String table, List<String> fields, boolean unique) implements Named {}
@@ -41,9 +51,19 @@ public record Catalog(
     /** An outbox, with the shape of its events. */
     public record OutboxInfo(String name, Shape event) implements Named {}
 
-    /** A command that clients send, or one that only a timer or only a handler sends. */
-    public record CommandInfo(String name, Shape request, Shape result, boolean timer, boolean message)
-            implements Named {}
+    /**
+     * A command that clients send, or one that only a timer or only a handler sends.
+     *
+     * @param firstName present if the command was renamed
+     */
+    public record CommandInfo(
+            String name, Shape request, Shape result, boolean timer, boolean message, Optional<String> firstName)
+            implements Named {
+        /** Returns the name with which its bytes begin. */
+        public String loggedName() {
+            return firstName.orElse(name);
+        }
+    }
 
     public Catalog {
         tables = sorted(tables);
@@ -51,6 +71,11 @@ public record Catalog(
         outboxes = sorted(outboxes);
         commands = sorted(commands);
         options = options.stream().sorted().toList();
+    }
+
+    public Catalog withOutboxes(Predicate<OutboxInfo> kept) {
+        return new Catalog(
+                version, tables, indexes, outboxes.stream().filter(kept).toList(), commands, imports, options);
     }
 
     private static <T extends Named> List<T> sorted(List<T> items) {

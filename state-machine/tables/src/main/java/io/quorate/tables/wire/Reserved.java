@@ -73,9 +73,19 @@ public sealed interface Reserved {
         public static final TupleCodec<Pending> CODEC = Codecs.NEWEST.of(Pending.class);
     }
 
-    /** The catalog at the shard's version, and the indexes that cannot be read yet. */
-    record Description(Catalog catalog, List<UnreadyIndex> unready) {
+    /**
+     * The catalog at the shard's version, and the indexes that cannot be read yet.
+     *
+     * @param forClients has the first name of each table, request and field, so that a client of any build can compare itself with it
+     * @param forTools present if renames or drops make the {@link #catalog} another one
+     */
+    record Description(Catalog forClients, List<UnreadyIndex> unready, Optional<Catalog> forTools) {
         public static final TupleCodec<Description> CODEC = Codecs.NEWEST.of(Description.class);
+
+        /** Returns the catalog with the version's names. It also has dropped commands, and dropped outboxes that still have events. */
+        public Catalog catalog() {
+            return forTools.orElse(forClients);
+        }
     }
 
     /** An index that is being built, or a unique one that has met duplicates, of whose values the first ten are given as text. */

@@ -234,6 +234,15 @@ final class DrivenLeader implements AutoCloseable {
         }
     }
 
+    /** @throws IllegalStateException if the application objects, as to a drop that still has pending work */
+    void checkRaise(int from, int to) {
+        checkVersion(replica.application(), from, to);
+        List<String> objections = replica.upgradeObjections(to);
+        if (!objections.isEmpty()) {
+            throw new IllegalStateException(String.join("; ", objections));
+        }
+    }
+
     static LogRecord raise(int applyVersion) {
         return LogRecord.sessionless(
                 EntryKind.VERSIONS, DrivenReplica.versions(applyVersion).encode());

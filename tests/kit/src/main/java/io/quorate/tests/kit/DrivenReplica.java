@@ -15,6 +15,7 @@ import io.quorate.statemachine.store.replica.KvOwnership;
 import io.quorate.statemachine.store.replica.LogBeginning;
 import io.quorate.statemachine.store.replica.NamedKeys;
 import io.quorate.statemachine.store.replica.ReplicaStateMachine;
+import io.quorate.statemachine.store.replica.StoredTimers;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.codec.Decoder;
@@ -168,6 +169,15 @@ final class DrivenReplica implements AutoCloseable {
         return unwrapped instanceof Inspectable inspectable
                 ? inspectable.inspect(store.view(Keyspace.USER)).badRow()
                 : Optional.empty();
+    }
+
+    /** Says why a leader would not log a raise to this apply version yet. */
+    List<String> upgradeObjections(int to) {
+        StateView rows = NamedKeys.view(machine()::ownedKeys, store.view(Keyspace.USER));
+        return unwrapped instanceof Inspectable inspectable
+                ? inspectable.upgradeObjections(
+                        machine().versions().applyVersion(), to, rows, timer -> StoredTimers.forEach(system(), timer))
+                : List.of();
     }
 
     /** Returns how often queries have asked whether the shard owns a key. */

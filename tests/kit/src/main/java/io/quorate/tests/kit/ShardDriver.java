@@ -327,7 +327,7 @@ public final class ShardDriver implements AutoCloseable {
         return leader.applyVersion();
     }
 
-    /** Raises the apply version to one that the running build has, as {@code quorate shards upgrade} does, and migrates to the end. */
+    /** Raises the apply version to one that the build has, or refuses to, as {@code quorate shards upgrade} does, and migrates to the end. */
     public void upgrade(int applyVersion) {
         beginUpgrade(applyVersion);
         run(leader::finishMigration);
@@ -335,7 +335,7 @@ public final class ShardDriver implements AutoCloseable {
 
     /** Only raises the apply version, so that a test can put commands, crashes and splits between the calls of {@link #migrateStep}. */
     public void beginUpgrade(int applyVersion) {
-        DrivenLeader.checkVersion(leader.replica().application(), applyVersion(), applyVersion);
+        leader.checkRaise(applyVersion(), applyVersion);
         run(() -> leader.commitOwn(DrivenLeader.raise(applyVersion)));
     }
 

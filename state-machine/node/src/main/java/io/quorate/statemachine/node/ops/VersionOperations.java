@@ -59,8 +59,20 @@ public final class VersionOperations {
                 () -> new LogVersions(level, request.applyVersion().orElse(newest.applyVersion())));
         boolean changes = !wanted.equals(survey.agreed());
         List<String> objections = changes ? survey.objections(wanted) : List.of();
+        int from = survey.agreed().applyVersion();
+        List<String> ofApplication = objections.isEmpty() && wanted.applyVersion() > from
+                ? shard.hostedApplication().upgradeObjections(from, wanted.applyVersion())
+                : List.of();
         if (request.dryRun().orElse(false)) {
-            return new Upgrade(survey.agreed(), wanted, objections, Optional.empty(), false);
+            return new Upgrade(
+                    survey.agreed(),
+                    wanted,
+                    objections.isEmpty() ? ofApplication : objections,
+                    Optional.empty(),
+                    false);
+        } else if (!ofApplication.isEmpty()) {
+            throw new AdminException(
+                    AdminError.REFUSED, "not raised to " + wanted + ": " + String.join("; ", ofApplication));
         }
         if (changes && survey.awaitsAnswers(wanted)) { // A silent member may have less than those that answered.
             throw new AdminException(

@@ -40,6 +40,11 @@ record ReplicaApplication(AppliedState state, ShardAppends appends) implements S
     }
 
     @Override
+    public List<String> upgradeObjections(int from, int to) {
+        return state.reader().upgradeObjections(from, to);
+    }
+
+    @Override
     public boolean namesKeys() {
         return NamedKeys.areNamedBy(instance());
     }

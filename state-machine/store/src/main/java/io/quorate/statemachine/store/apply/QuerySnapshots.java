@@ -90,7 +90,7 @@ final class QuerySnapshots {
     }
 
     /** Returns the keys that the shard owns in the state with these system rows. */
-    private OwnedKeys ownedKeys(StateView system) {
+    OwnedKeys ownedKeys(StateView system) {
         return StoredOwnedKeys.row(system).map(this::decode).orElse(OwnedKeys.ALL);
     }
 

@@ -294,6 +294,21 @@ public final class StateReader {
         }
     }
 
+    /** As {@link Inspectable#upgradeObjections}, for the present state. */
+    public List<String> upgradeObjections(int from, int to) {
+        if (!(application instanceof Inspectable inspectable)) {
+            return List.of();
+        }
+        StateStore open = enter();
+        try (StateSnapshot snapshot = open.snapshot()) {
+            StateView system = snapshot.view(Keyspace.SYSTEM);
+            StateView rows = NamedKeys.view(() -> snapshots.ownedKeys(system), snapshot.view(Keyspace.USER));
+            return inspectable.upgradeObjections(from, to, rows, timer -> StoredTimers.forEach(system, timer));
+        } finally {
+            use.exit();
+        }
+    }
+
     public StateDigest digest() {
         StateStore open = enter();
         try (StateSnapshot snapshot = OwnStateStore.toCompare(open)) {

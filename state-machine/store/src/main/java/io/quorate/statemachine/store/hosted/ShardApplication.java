@@ -21,6 +21,9 @@ public interface ShardApplication {
     /** Returns the application's report on its state, if it makes one and this replica {@link #leads}. */
     Optional<Inspectable.Report> inspection();
 
+    /** As {@link Inspectable#upgradeObjections}. Blocking. */
+    List<String> upgradeObjections(int from, int to);
+
     /** Returns the calls of the application's requests that this replica has counted. */
     List<RequestTotals> requestTotals();
 

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -119,6 +120,19 @@ public final class StoredTimers implements Timers {
             return records.size() < limits.maxEntries() && bytes[0] < limits.maxBytes();
         });
         return records;
+    }
+
+    /** Passes on the id and the command of each pending timer, except those that another shard fires. */
+    public static void forEach(StateView system, BiConsumer<Bytes, Bytes> timer) {
+        TimerShares shares = TimerShares.load(system);
+        system.scan(BY_TIME, Optional.of(BY_ID), (key, row) -> {
+            Decoder in = new Decoder("timer", row);
+            Bytes id = in.bytes32();
+            if (!shares.isForeign(key.longAt(BY_TIME.length() + Long.BYTES), () -> routingKey(system, id))) {
+                timer.accept(id, in.rest());
+            }
+            return true;
+        });
     }
 
     private static Bytes routingKey(StateView system, Bytes id) {
