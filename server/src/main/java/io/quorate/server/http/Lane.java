@@ -10,7 +10,7 @@ public enum Lane {
     SHIPPING(0, 0, 0, 0),
     STATUS(32, 256, 100, 0),
     /** These requests are written to the audit log. */
-    ADMIN(8, 64, 20, 616 << 10),
+    ADMIN(8, 64, 20, 64 << 10),
     /** Limits writers on {@link #ADMIN} routes, so that requests that wait for a shard do not lock out the operator who repairs it. */
     CONFIRMATIONS(32, 256, 20, 0),
     /** Reads and writes of a shard's data. They hold no thread. */
