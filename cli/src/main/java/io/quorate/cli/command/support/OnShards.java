@@ -81,9 +81,12 @@ public abstract class OnShards extends OnCluster implements Callable<Integer> {
     }
 
     private Optional<List<ShardId>> shardsOfRoute(CommandFailure failure) {
-        return failure.getCause() instanceof AdminException cause && cause.kind() == AdminError.UNKNOWN_SHARD
-                ? withAdmin(admin -> RouteShards.ofRoute(NodeModules.calls(admin), name.value()))
-                : Optional.empty();
+        if (!(failure.getCause() instanceof AdminException cause) || cause.kind() != AdminError.UNKNOWN_SHARD) {
+            return Optional.empty();
+        }
+        // One node may lack a shard that the cluster has, and a route may have that shard's name.
+        List<ShardId> shards = withAdmin(admin -> RouteShards.named(NodeModules.calls(admin), name));
+        return shards.equals(List.of(name)) ? Optional.empty() : Optional.of(shards);
     }
 
     private ExitCode runFor(ShardId shard) {
