@@ -14,20 +14,27 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.server.api.ClusterApi;
 import io.quorate.server.http.HttpRoute;
 import io.quorate.server.tls.TlsMaterial;
+import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.client.wire.WaitQuery;
 import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.route.NodeCommands;
 import io.quorate.statemachine.route.Router;
 import io.quorate.tables.TableClient;
+import io.quorate.tables.Watch;
 import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
+import io.quorate.tables.wire.RowQuery;
 import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.resource.HeapShares;
@@ -41,7 +48,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The tokens {@code web} and {@code worker} and the certificate {@code payer}, which have permissions on the route {@code market} of a {@link Bazaar}. The shard
@@ -51,6 +60,7 @@ final class LimitedCallers implements AutoCloseable {
     static final String PAYER = "  routes: {payer: {market: {commands: [Settle], outboxes: [payments]}}}";
     static final String WEB = "--route market --commands Checkout --queries Cart,Count";
 
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String ANN = "{\"customer\":\"ann\"}";
     private static final String NO_ROLE = "token web has only permissions for listed requests";
     private static final Bytes CHECKOUT = Bazaar.SCHEMA.encode(new Checkout("ann"));
@@ -100,7 +110,10 @@ final class LimitedCallers implements AutoCloseable {
                 .startsWith("20");
         assertThat(payer.deliver(Bazaar.PAYMENTS, event -> payer.call(new Settle(event.key()))))
                 .isEqualTo(3);
-        assertThat(web.call(new Cart(customer)).paid()).isTrue();
+        try (Watch<Order> cart = web.watch(new Cart(customer))) {
+            assertThat(cart.next(TIMEOUT)).contains(new Order(customer, true));
+            assertThat(cart.next(Duration.ofMillis(200))).isEmpty();
+        }
     }
 
     void tryEachForbiddenWay() throws Exception {
@@ -119,6 +132,9 @@ final class LimitedCallers implements AutoCloseable {
         assertThatThrownBy(() -> web.deliver(Bazaar.PAYMENTS, event -> {})).hasMessageContaining("outbox payments");
         assertThatThrownBy(() -> payer.deliver(Bazaar.SHIPMENTS, event -> {}))
                 .hasMessageContaining("CN=payer lacks the permission for the outbox shipments");
+        try (Watch<Long> customers = web.watch(new Customers())) {
+            assertThatThrownBy(() -> customers.next(TIMEOUT)).hasMessageContaining("for the query Customers");
+        }
         assertThatThrownBy(() -> payer.call(new Cart("ann"))).hasMessageContaining("for the query Cart");
     }
 
@@ -136,6 +152,10 @@ final class LimitedCallers implements AutoCloseable {
                 new Messages.ReadPending(Optional.empty()).encode(),
                 new CallQuery(new CallQuery.Prepare("Settle", Bytes.utf8(ANN))).encode(),
                 new CallQuery(new CallQuery.Merge("Customers", Bytes.EMPTY, List.of())).encode(),
+                new WaitQuery(customers, WaitQuery.digestOf(Bytes.EMPTY), true).encode(),
+                new WaitQuery(READ_ROWS, WaitQuery.digestOf(Bytes.EMPTY), true).encode(),
+                CallerQuery.as(Optional.of("ann"), READ_ROWS),
+                RowQuery.START,
                 Reserved.MARK,
                 Bytes.utf8("?"))) {
             assertThatThrownBy(() -> shard.queryAndWait(query), "%s", query)
@@ -146,6 +166,7 @@ final class LimitedCallers implements AutoCloseable {
                 new Reserved.Insert("orders", List.of()).encode(),
                 new Reserved.Acknowledge("payments", List.of()).encode(),
                 new Messages.Resolve(List.of(), true).encode(),
+                NodeCommands.CORRECTION,
                 Bazaar.SCHEMA.encode(new Cart("ann")),
                 Bytes.utf8("?"))) {
             assertDenied(shard.appendAndWait(command));
@@ -215,11 +236,33 @@ final class LimitedCallers implements AutoCloseable {
         }
     }
 
-    void followAChangeOfTheFile() throws IOException {
-        credentials.setPolicy(credentials.policy().replace("['Checkout']", "['Settle']"));
-        await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> web.call(new Settle("ann"))
-                .paid());
-        assertThatThrownBy(() -> web.call(new Checkout("ann"))).hasMessageContaining("for the command Checkout");
+    /** A router with the route from before a split must be sent on, and not be denied. */
+    void askTheParentOfASplit(ShardId parent) {
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThatThrownBy(() -> webClient
+                        .shard(parent)
+                        .queryAndWait(
+                                new Reserved.Describe().encode(), ReadConsistency.EVENTUAL, ReadPreference.PRIMARY))
+                .isInstanceOfSatisfying(ReadUnavailableException.class, refusal -> assertThat(refusal.reason())
+                        .isIn(RejectReason.STANDBY, RejectReason.UNKNOWN_SHARD)));
+    }
+
+    /** Takes Checkout and Cart away while the connections and two watches are open. */
+    void followAChangeOfTheFile() throws Exception {
+        HttpResponse<Stream<String>> events = browser.send(
+                request("web", "POST", "shards/market/watches/Cart", ANN), HttpResponse.BodyHandlers.ofLines());
+        assertThat(events.statusCode()).isEqualTo(200);
+        try (Watch<Order> cart = web.watch(new Cart("ann"))) {
+            assertThat(cart.next(TIMEOUT)).contains(new Order("ann", false));
+            credentials.setPolicy(
+                    credentials.policy().replace("['Checkout']", "['Settle']").replace("'Cart', ", ""));
+            await().atMost(TIMEOUT).ignoreExceptions().until(() -> web.call(new Settle("ann"))
+                    .paid());
+            assertThatThrownBy(() -> web.call(new Checkout("ann"))).hasMessageContaining("for the command Checkout");
+            assertThatThrownBy(() -> cart.next(TIMEOUT)).hasMessageContaining("for the query Cart");
+        }
+        assertThat(events.body().collect(Collectors.joining()))
+                .contains("\"paid\":false", "for the query Cart")
+                .doesNotContain("\"paid\":true");
     }
 
     private CommandRun command(String line) {
@@ -228,16 +271,17 @@ final class LimitedCallers implements AutoCloseable {
 
     /** Returns the status and the body. */
     private String send(String token, String method, String path, String body) throws Exception {
-        HttpResponse<String> response = browser.send(
-                HttpRequest.newBuilder(URI.create("https://" + http + "/api/v1/" + path))
-                        .header(
-                                "Authorization",
-                                "Bearer " + credentials.token(token).secret())
-                        .header("Content-Type", "application/json")
-                        .method(method, HttpRequest.BodyPublishers.ofString(body))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response =
+                browser.send(request(token, method, path, body), HttpResponse.BodyHandlers.ofString());
         return response.statusCode() + " " + response.body();
+    }
+
+    private HttpRequest request(String token, String method, String path, String body) throws IOException {
+        return HttpRequest.newBuilder(URI.create("https://" + http + "/api/v1/" + path))
+                .header("Authorization", "Bearer " + credentials.token(token).secret())
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .build();
     }
 
     @Override

@@ -198,6 +198,7 @@ class ShardRolesTest {
             callers.sendTheListedRequests("ann", 1);
             callers.tryEachForbiddenWay();
             run("operator", 1, "shards split market-1 --yes");
+            callers.askTheParentOfASplit(new ShardId("market-1"));
             callers.sendTheListedRequests("bob", 2);
             callers.tryEachForbiddenWay();
             callers.mixListedAndForbiddenCommands();

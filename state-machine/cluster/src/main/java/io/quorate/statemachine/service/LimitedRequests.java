@@ -10,6 +10,7 @@ import io.quorate.statemachine.client.wire.ClientRequest.AppendGroup;
 import io.quorate.statemachine.client.wire.WaitQuery;
 import io.quorate.statemachine.route.RouteJson;
 import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.hosted.ShardApplication;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
@@ -17,6 +18,7 @@ import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.VersionSupport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +65,9 @@ final class LimitedRequests {
         for (int at = 0; at < records.size(); at++) {
             LogRecord record = records.get(at);
             if (refusal.isEmpty() || !group.ordered()) {
-                refusal = refusalOf(ask(replica, names -> permissionOf(record, names)), AccessRole.WRITER);
+                refusal = refusalOf(ask(replica, names -> permissionOf(record, names)), AccessRole.WRITER)
+                        .or(() -> objectionToSession(record, replica.hostedApplication())
+                                .map(CompletableFuture::completedFuture));
             }
             if (refusal.isPresent()) {
                 pass(group, from, at, permitted);
@@ -79,6 +83,22 @@ final class LimitedRequests {
             return names.permissionOfCommand(record.payload());
         }
         return SESSION_KINDS.contains(record.kind()) ? Optional.of(Permission.SESSION) : Optional.empty();
+    }
+
+    private static Optional<Rejected> objectionToSession(LogRecord record, ShardApplication replica) {
+        boolean leads = replica.leads(); // First, because the level may be raised meanwhile.
+        return objectionToSession(record, replica.featureLevel(), leads);
+    }
+
+    /** Below feature level 13 a session has no owner, so a caller that guesses its id would get the answers to others' commands. */
+    static Optional<Rejected> objectionToSession(LogRecord record, int featureLevel, boolean leads) {
+        if (featureLevel >= VersionSupport.SERVICES || record.kind() == EntryKind.USER && record.writer() == 0) {
+            return Optional.empty();
+        }
+        return Optional.of(new Rejected(
+                leads && featureLevel > 1 ? RejectReason.INVALID : RejectReason.UNAVAILABLE,
+                "the log is of feature level " + featureLevel + ", and the sessions of a caller without a role need "
+                        + VersionSupport.SERVICES + "; raise it with 'quorate shards upgrade'"));
     }
 
     private static void pass(AppendGroup group, int from, int to, Consumer<AppendGroup> permitted) {

@@ -25,6 +25,11 @@ record ReplicaApplication(AppliedState state, ShardAppends appends) implements S
     }
 
     @Override
+    public int featureLevel() {
+        return state.facts().versions().featureLevel();
+    }
+
+    @Override
     public Optional<MigrationStage> migration() {
         return leads() ? Optional.of(state.facts().migration()) : Optional.empty();
     }

@@ -15,6 +15,9 @@ public interface ShardApplication {
     /** Returns true if this replica is the ready leader of a primary. */
     boolean leads();
 
+    /** Returns the feature level that this replica has applied. */
+    int featureLevel();
+
     /** Returns where the shard's migration stands, if this replica {@link #leads}. */
     Optional<MigrationStage> migration();
 
