@@ -1,5 +1,6 @@
 package io.quorate.statemachine.logapp;
 
+import io.quorate.topology.api.Stable;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
@@ -9,6 +10,7 @@ import java.util.Objects;
 /**
  * A change of the log. Encoded as u8 version 1, u8 kind, then for 1 (append) the data, for 2 (truncate) u64 LSN, big-endian.
  */
+@Stable
 public sealed interface LogCommand {
     /** Entries that one truncation removes at most. */
     int MAX_TRUNCATED = 10_000;
