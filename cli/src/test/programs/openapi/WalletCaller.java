@@ -1,4 +1,3 @@
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.openapitools.client.ApiClient;
@@ -8,11 +7,10 @@ import org.openapitools.client.model.BalanceRequest;
 import org.openapitools.client.model.DepositRequest;
 import org.openapitools.client.model.DepositResponse;
 import org.openapitools.client.model.EchoRequest;
-import org.openapitools.client.model.EchoResult;
-import org.openapitools.client.model.EchoSample;
 import org.openapitools.client.model.EveryoneRequest;
 import org.openapitools.client.model.PayRequest;
 import org.openapitools.client.model.Problem;
+import org.openapitools.client.model.Sample;
 import org.openapitools.client.model.WalletsRow;
 
 /** Calls each request of a service with the client that was generated from its document, and returns what it has got. */
@@ -20,7 +18,6 @@ public final class WalletCaller implements BiFunction<String, String, List<Strin
     @Override
     public List<String> apply(String origin, String sample) {
         ApiClient client = new ApiClient().setBasePath(origin);
-        ObjectMapper json = client.getObjectMapper();
         DefaultApi api = new DefaultApi(client);
         try {
             DepositRequest deposit = new DepositRequest().owner("Ann").cents("9007199254740993");
@@ -30,13 +27,13 @@ public final class WalletCaller implements BiFunction<String, String, List<Strin
             WalletsRow ann = api.balance(new BalanceRequest().owner("ann"), null, null, repeat.getToken()).getResult();
             WalletsRow none = api.balance(new BalanceRequest().owner("cat"), null, null, null).getResult();
             List<WalletsRow> rows = api.everyone(new EveryoneRequest().limit(9), null, null, null).getResult().getRows();
-            EchoRequest echo = new EchoRequest().owner("ann").sample(json.readValue(sample, EchoSample.class));
-            EchoResult echoed = api.echo(echo, null, null, null).getResult();
+            EchoRequest echo = new EchoRequest().owner("ann").sample(Sample.fromJson(sample));
+            Sample echoed = api.echo(echo, null, null, null).getResult();
             String code = "accepted";
             try {
                 api.pay(new PayRequest().from("cat").to("ann").cents("1"), null, null);
             } catch (ApiException refusal) {
-                code = json.readValue(refusal.getResponseBody(), Problem.class).getCode();
+                code = Problem.fromJson(refusal.getResponseBody()).getCode();
             }
             return List.of(
                     repeat.getResult().getCents(),
@@ -45,7 +42,7 @@ public final class WalletCaller implements BiFunction<String, String, List<Strin
                     rows.get(1).getOwner(),
                     api.total(null, null, null).getResult(),
                     code,
-                    json.writeValueAsString(echoed));
+                    echoed.toJson());
         } catch (ApiException | java.io.IOException e) {
             throw new IllegalStateException(e);
         }

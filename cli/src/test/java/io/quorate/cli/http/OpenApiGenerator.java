@@ -2,6 +2,7 @@ package io.quorate.cli.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.manual.ManualPage;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /** Runs openapi-generator on a document, which it saves as {@code api.json}. The release profile puts the generator into the build directory. */
@@ -42,19 +44,41 @@ final class OpenApiGenerator {
         return Files.readString(log);
     }
 
-    /** Generates a Java client, and compiles it with a program of {@code src/test/programs/openapi}. */
+    /** Generates a Java client with Jackson, and compiles it with a program of {@code src/test/programs/openapi}. */
     URLClassLoader compile(String program) throws IOException, InterruptedException {
         run("generate -i api.json -g java --library apache-httpclient -p openApiNullable=false,useJakartaEe=true");
-        Path dates = TOOLS.resolve("jackson-datatype-jsr310.jar");
-        String classPath = String.join(
-                File.pathSeparator,
-                System.getProperty("java.class.path"),
-                dates.toString(),
-                TOOLS.resolve("jakarta.annotation-api.jar").toString());
+        return compile(
+                program,
+                List.of(TOOLS.resolve("jackson-datatype-jsr310.jar"), TOOLS.resolve("jakarta.annotation-api.jar")));
+    }
+
+    /** Does the same with the manual's command, and so with the generator's default library. */
+    URLClassLoader compileAsTheManual(String program) throws IOException, InterruptedException {
+        String command = "$ openapi-generator-cli ";
+        String line = ManualPage.of("docs/http-api.md")
+                .text()
+                .lines()
+                .filter(each -> each.startsWith(command))
+                .findFirst()
+                .orElseThrow();
+        run(line.substring(command.length()).replace("bank.json", "api.json"));
+        try (Stream<Path> libraries = Files.list(TOOLS.resolve("default"))) {
+            return compile(program, libraries.toList());
+        }
+    }
+
+    private URLClassLoader compile(String program, List<Path> libraries) throws IOException {
+        List<String> classPath = new ArrayList<>();
+        List<URL> urls = new ArrayList<>(List.of(out.toUri().toURL()));
+        for (Path library : libraries) {
+            classPath.add(library.toString());
+            urls.add(library.toUri().toURL());
+        }
+        classPath.add(System.getProperty("java.class.path"));
         String[] options = {
             "-proc:none",
             "-cp",
-            classPath,
+            String.join(File.pathSeparator, classPath),
             "-sourcepath",
             out + "/src/main/java",
             "-d",
@@ -63,7 +87,6 @@ final class OpenApiGenerator {
         };
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, options))
                 .isZero();
-        return new URLClassLoader(
-                new URL[] {out.toUri().toURL(), dates.toUri().toURL()}, OpenApiGenerator.class.getClassLoader());
+        return new URLClassLoader(urls.toArray(URL[]::new), OpenApiGenerator.class.getClassLoader());
     }
 }

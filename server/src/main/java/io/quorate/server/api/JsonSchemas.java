@@ -3,6 +3,7 @@ package io.quorate.server.api;
 import io.quorate.tables.codec.Labels;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.wire.CallQuery;
+import io.quorate.tables.wire.Catalog;
 import io.swagger.v3.oas.models.Components;
 import io.swagger.v3.oas.models.media.Schema;
 import java.math.BigDecimal;
@@ -41,6 +42,9 @@ final class JsonSchemas {
         for (CallQuery.Operation operation : service.operations()) {
             labels = labels.and(operation.request(), operation.requestLabels())
                     .and(operation.result(), operation.resultLabels());
+        }
+        for (Catalog.OutboxInfo outbox : service.outboxes()) {
+            labels = labels.and(outbox.event(), service.eventLabels().getOrDefault(outbox.name(), List.of()));
         }
         taken.addAll(BUILT_IN);
         taken.addAll(reserved);

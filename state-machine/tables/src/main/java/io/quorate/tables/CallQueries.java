@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -45,7 +46,8 @@ final class CallQueries {
                     layout.version(),
                     operations(layout),
                     layout.catalog().tables(),
-                    layout.catalog().outboxes()));
+                    layout.catalog().outboxes(),
+                    eventLabels(layout)));
         }
         throw new AssertionError("unhandled: " + question);
     }
@@ -147,6 +149,13 @@ final class CallQueries {
         } catch (Refusal refusal) {
             return QueryAnswers.of(refusal, true);
         }
+    }
+
+    private static Map<String, List<Labels.Label>> eventLabels(Layout layout) {
+        return layout.catalog().outboxes().stream()
+                .flatMap(info -> layout.outbox(info.name()).stream())
+                .collect(Collectors.toMap(
+                        Outbox::name, outbox -> layout.events(outbox).labels(0, layout::isRow)));
     }
 
     private static List<Operation> operations(Layout layout) {

@@ -7,6 +7,7 @@ import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -79,7 +80,8 @@ public record CallQuery(Question question) {
             int version,
             List<Operation> operations,
             List<Catalog.TableInfo> tables,
-            List<Catalog.OutboxInfo> outboxes) {}
+            List<Catalog.OutboxInfo> outboxes,
+            Map<String, List<Label>> eventLabels) {}
 
     /** One request. A replica of 0.8 sends no labels. */
     public record Operation(
