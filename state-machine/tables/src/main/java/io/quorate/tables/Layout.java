@@ -239,6 +239,10 @@ final class Layout {
         return Set.copyOf(handlers.keySet());
     }
 
+    boolean declares(Request<?> request) {
+        return byClass.containsKey(request.getClass());
+    }
+
     Handler<?, ?> handler(Request<?> request) {
         Handler<?, ?> handler = byClass.get(request.getClass());
         if (handler == null) {

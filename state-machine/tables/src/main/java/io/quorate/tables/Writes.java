@@ -169,10 +169,17 @@ public final class Writes extends Reads {
      * dropped, so a receiver that must answer sends a message of its own. A refused message is kept for the operator.
      *
      * @param command one that the schema declares as a {@linkplain Schema.Builder#message message} or a command
-     * @throws Refusal if it takes more than 100 KiB, or if the command sends more than a million messages or 128 MiB; or with
+     * @throws Refusal if it is of another schema or takes more than 100 KiB, or if the command sends more than a million messages or 128 MiB; or with
      *     {@link Refusal#BACKLOG_FULL}, after which a timer or a message is tried again
      */
     public void send(Request<?> command) {
+        if (!layout.declares(command) && transaction.featureLevel() >= VersionSupport.SERVICES) {
+            throw Refusal.of(
+                    Refusal.BAD_VALUE,
+                    command.getClass().getSimpleName()
+                            + " is a request of another application, which no message can reach;"
+                            + " emit an event to an outbox, and let its relay call that application");
+        }
         Handler<?, ?> handler = layout.handler(command);
         layout.checkNotDropped(handler.type());
         if (handler.kind() != Handler.Kind.MESSAGE && handler.kind() != Handler.Kind.COMMAND) {

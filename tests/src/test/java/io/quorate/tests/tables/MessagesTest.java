@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.statemachine.app.Inspectable.MessageCounts;
 import io.quorate.tables.Event;
 import io.quorate.tables.Refusal;
+import io.quorate.tables.Request;
+import io.quorate.tables.Schema;
+import io.quorate.tables.TableApplication;
 import io.quorate.tables.TableClient;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved.RawPage;
@@ -59,6 +62,26 @@ class MessagesTest {
         return RawPage.CODEC
                 .decode(shard.query(new Messages.ReadRefused(Optional.empty()).encode()))
                 .rows();
+    }
+
+    sealed interface Foreign<R> extends Request<R> {}
+
+    record Forward(String from) implements Foreign<Void> {}
+
+    @Test
+    void aMessageToAnotherApplicationIsRefusedWithThatCause() {
+        Schema schema = Schema.builder("forwarder", Foreign.class)
+                .command(Forward.class, (it, state) -> {
+                    state.send(new Post(it.from(), "bob", List.of()));
+                    return null;
+                })
+                .build();
+        try (ShardDriver shard = ShardDriver.of(() -> new TableApplication(schema))) {
+            assertThatThrownBy(() -> TableClient.of(schema, shard.route()).call(new Forward("ann")))
+                    .isInstanceOfSatisfying(
+                            Refusal.class, refusal -> assertThat(refusal.code()).contains(Refusal.BAD_VALUE))
+                    .hasMessageContaining("Post is a request of another application");
+        }
     }
 
     @Test
