@@ -115,6 +115,11 @@ public interface ConsensusGroup {
     /** Deletes the log up to {@link GroupListener#compactableUpTo}. The node calls this after each checkpoint. */
     CompletableFuture<Void> compact(Duration timeout);
 
+    /** Lets later entries begin a new file, so that {@link #compact} can delete all earlier ones from the disk. It blocks. */
+    default void closeSegment() {
+        throw new UnsupportedOperationException("only a Raft shard can be purged");
+    }
+
     Membership membership();
 
     /** A replica that is not electable gives up leadership and does not campaign. It still votes and logs. */

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Snapshots of a shard. */
 @Command(
@@ -32,9 +33,15 @@ public final class SnapshotCommand extends CommandGroup {
             },
             footer = "  quorate snapshot take orders")
     public static final class Take extends OnShards {
+        @Option(
+                names = "--purge",
+                description = "Also remove deleted rows and the whole earlier log from the disks. Only for Raft.")
+        private boolean purge;
+
         @Override
         public void run() {
-            Map<String, ReplicaResult<Logged>> taken = ask(admin -> admin.checkpoint(shard()));
+            Map<String, ReplicaResult<Logged>> taken =
+                    ask(admin -> purge ? admin.purge(shard()) : admin.checkpoint(shard()));
             StringBuilder text = new StringBuilder();
             taken.forEach((node, answer) -> text.append(String.format(
                     Locale.ROOT,

@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.admin.Reconciliation;
 import io.quorate.statemachine.cluster.admin.RouteShards;
 import io.quorate.statemachine.cluster.admin.RouteUpgrade;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
+import io.quorate.statemachine.cluster.admin.ShardPurge;
 import io.quorate.statemachine.cluster.admin.ShardRemoval;
 import io.quorate.statemachine.cluster.admin.VersionRaise;
 import io.quorate.statemachine.cluster.metadata.NodeInfo;
@@ -378,6 +379,12 @@ public final class TypedAdmin {
     /** Makes a checkpoint on every member that can be reached; LSN by node. */
     public Map<String, ReplicaResult<Logged>> checkpoint(ShardId shard) {
         return new EachReplica(calls, shard, timeout).ask(LogOps.CHECKPOINT, role -> true);
+    }
+
+    /** Removes what was deleted from the log, the store and the checkpoints of every member; the last checkpoint's LSN by node. */
+    @Internal
+    public Map<String, ReplicaResult<Logged>> purge(ShardId shard) {
+        return new ShardPurge(calls, shard, timeout).run();
     }
 
     /** State digests of every member with data that can be reached, by node. */

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.raft.compat.AbsentReplicas;
+import io.quorate.statemachine.raft.compat.LogCache;
 import io.quorate.statemachine.raft.compat.PauseAwareTimeouts;
 import io.quorate.statemachine.raft.compat.RatisThreads;
 import io.quorate.statemachine.raft.compat.UpdaterSignal;
@@ -361,6 +362,11 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
                                 1)))
                 .whenComplete((reply, failure) -> segments.ifPresent(held -> afterPurge.execute(held::free)))
                 .thenAccept(reply -> {});
+    }
+
+    @Override
+    public void closeSegment() {
+        new LogCache(view.division()).closeSegmentAt(1);
     }
 
     @Override

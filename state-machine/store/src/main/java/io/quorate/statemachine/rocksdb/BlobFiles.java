@@ -219,6 +219,23 @@ final class BlobFiles {
         filesAfterReclaim = files();
     }
 
+    /** Compacts the tables, and copies all live values to new files. */
+    void rewriteAll(long budgetBytes) throws RocksDBException {
+        collecting.lock();
+        try {
+            collect(0, true);
+            FullCompaction.run(db);
+            if (garbageBytes() > 0) {
+                startAt(0);
+                collect(1, true);
+                FullCompaction.run(db);
+            }
+        } finally {
+            collecting.unlock();
+        }
+        adjustCollection(budgetBytes);
+    }
+
     /** @param forcing whether garbage alone may start a compaction */
     private void collect(double share, boolean forcing) throws RocksDBException {
         if (share != collectedShare || forcing != forcesCollection) {

@@ -28,6 +28,14 @@ public interface ManagedStore extends StateStore {
     /** As {@link #reclaim}, but at a pace that spares the writers. A close of the store ends it with an exception. */
     void compactIfSparse(long budgetBytes);
 
+    /**
+     * Rewrites all files without their deleted and overwritten rows.
+     *
+     * @param budgetBytes the most that may be written
+     * @throws IllegalStateException if that is too little, or a snapshot may still hold such rows
+     */
+    void purge(long budgetBytes);
+
     /** Says that the store will soon be closed, so that no checkpoint waits for compactions any more. It does not open an idle store. */
     void beginClose();
 }

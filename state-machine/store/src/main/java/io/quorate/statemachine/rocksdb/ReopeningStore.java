@@ -300,6 +300,11 @@ final class ReopeningStore implements ManagedStore, StagingStore {
     }
 
     @Override
+    public void purge(long budgetBytes) {
+        run(open -> open.purge(budgetBytes));
+    }
+
+    @Override
     public void compactIfSparse(long budgetBytes) {
         run(open -> open.compactIfSparse(budgetBytes));
     }

@@ -592,6 +592,22 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
         }
     }
 
+    @Override
+    public void purge(long budgetBytes) {
+        guard.enter();
+        compacting = true;
+        try {
+            checkNotFailed();
+            pace.update(this);
+            database.purge(budgetBytes);
+        } catch (RocksDBException e) {
+            throw failed("compacting", e);
+        } finally {
+            compacting = false;
+            guard.exit();
+        }
+    }
+
     private void compact(long budgetBytes) {
         guard.enter();
         try {

@@ -413,6 +413,13 @@ final class SleepingStore implements ManagedStore, StagingStore {
     }
 
     @Override
+    public void purge(long budgetBytes) {
+        if (wake() instanceof ManagedStore store) {
+            store.purge(budgetBytes);
+        }
+    }
+
+    @Override
     public void compactIfSparse(long budgetBytes) {
         managed().ifPresent(store -> store.compactIfSparse(budgetBytes));
     }

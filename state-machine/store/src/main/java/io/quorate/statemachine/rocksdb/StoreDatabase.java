@@ -300,6 +300,19 @@ final class StoreDatabase implements AutoCloseable {
         blobs.reclaim(budgetBytes, () -> hasFewLiveBytes(budgetBytes, checkOpen));
     }
 
+    /** As {@link ManagedStore#purge}. */
+    void purge(long budgetBytes) throws RocksDBException {
+        long latest = db.getLatestSequenceNumber();
+        flush(true);
+        if (diskBytes() > budgetBytes) {
+            throw new IllegalStateException(
+                    "rewriting the store needs " + diskBytes() + " bytes, but the disk can spare only " + budgetBytes);
+        } else if (oldestSequence() < latest) {
+            throw new IllegalStateException("a backup, a check or a query still reads an earlier state; try again");
+        }
+        blobs.rewriteAll(budgetBytes);
+    }
+
     /** Returns true if the live rows fit into the budget, and into three quarters of the store. It reads no more than that. */
     private boolean hasFewLiveBytes(long budgetBytes, Runnable checkOpen) throws RocksDBException {
         long left = Math.min(budgetBytes, totals().bytes() / 4 * 3);

@@ -43,6 +43,10 @@ public final class LogOps {
     public static final AdminOperation<Verify, Verifying> VERIFY =
             read("verify", Verify.class, Verifying.class, Access.OPERATOR);
     public static final AdminOperation<Of, Logged> CHECKPOINT = change("checkpoint", Of.class, Logged.class);
+    public static final AdminOperation<Of, AdminOperation.Empty> BEGIN_PURGE =
+            change("purge.begin", Of.class, AdminOperation.Empty.class);
+    public static final AdminOperation<Of, AdminOperation.Empty> CHECK_PURGE =
+            read("purge.check", Of.class, AdminOperation.Empty.class, Access.OPERATOR);
     public static final AdminOperation<Of, Versions> VERSIONS =
             read("versions.survey", Of.class, Versions.class, Access.STATUS);
     public static final AdminOperation<Raise, Upgrade> RAISE = change("versions.raise", Raise.class, Upgrade.class);

@@ -221,6 +221,8 @@ public final class NodeOperations implements AdminHandler {
                 LogOps.CHECKPOINT,
                 (request, call) ->
                         new Logged(await("checkpoint", replica(request.shard()).checkpoint(timeout(call)))));
+        serve(LogOps.BEGIN_PURGE, request -> purge(request, ManagedShard.PurgeStep.BEGIN));
+        serve(LogOps.CHECK_PURGE, request -> purge(request, ManagedShard.PurgeStep.CHECK));
         serve(LogOps.DIGEST, request -> VerifyOperations.digest(replica(request.shard())));
         serve(
                 RequestReport.OPERATION,
@@ -484,6 +486,11 @@ public final class NodeOperations implements AdminHandler {
             throw AdminProtocol.needsLeader(shard.descriptor().shard());
         }
         return shard;
+    }
+
+    private AdminOperation.Empty purge(LogOps.Of request, ManagedShard.PurgeStep step) {
+        await("purge", replica(request.shard()).purge(step));
+        return AdminOperation.EMPTY;
     }
 
     private ManagedShard replica(ShardId shard) {

@@ -68,6 +68,13 @@ final class LogKeeper implements LogDemand {
         return survey().thenCompose(surveyed -> compactNow(timeout));
     }
 
+    /** Lets later compactions delete all entries so far. It blocks. */
+    void releaseAll() {
+        group.closeSegment();
+        // Ratis deletes only the segments that end before the index.
+        kept.releaseUpTo(group.progress().logged() + 1);
+    }
+
     private CompletableFuture<Void> compactNow(Duration timeout) {
         return group.compact(timeout)
                 .thenRun(() -> state.lsnIndex().forgetUpTo(group.progress().first() - 1));

@@ -176,12 +176,7 @@ final class ShardReplica implements ManagedShard, GroupEvents {
     }
 
     private long retainedBytes() {
-        return state.isWitness()
-                ? group.logBytes()
-                : state.facts()
-                        .slotNeed()
-                        .map(need -> committed.segments().bytesFrom(need.first()))
-                        .orElse(0L);
+        return state.isWitness() ? group.logBytes() : slots.retainedBytes();
     }
 
     /** Returns true if a checkpoint should come early, and keep as little as it can. */
@@ -319,6 +314,11 @@ final class ShardReplica implements ManagedShard, GroupEvents {
     @Override
     public CompletableFuture<StateDigest> digest() {
         return checkpoints.digest();
+    }
+
+    @Override
+    public CompletableFuture<Void> purge(PurgeStep step) {
+        return step == PurgeStep.BEGIN ? checkpoints.beginPurge() : checkpoints.checkPurge();
     }
 
     @Override

@@ -132,4 +132,12 @@ public final class ShardSlots {
         metrics.gauge("slot.lag.entries", () -> most(SlotStatus::lagEntries));
         metrics.gauge("slot.held.bytes", () -> most(SlotStatus::heldBytes));
     }
+
+    /** Returns the size of the log that the slots keep. */
+    public long retainedBytes() {
+        return state.facts()
+                .slotNeed()
+                .map(need -> entries.segments().bytesFrom(need.first()))
+                .orElse(0L);
+    }
 }

@@ -50,6 +50,9 @@ public final class KeptLog {
     private final Deque<Mark> marks = new ArrayDeque<>();
 
     private long lastIndex = -1;
+    /** No entry up to this index stays for readers. */
+    private long releasedIndex = -1;
+
     private long bytes;
     /** By a sent checkpoint's index: the bytes that had been applied when it was seen first. */
     private final Map<Long, Long> sentSince = new HashMap<>();
@@ -181,6 +184,11 @@ public final class KeptLog {
         heldBytes = 0;
     }
 
+    /** Ends the readers' window at an index. What other members lack stays as before. */
+    public synchronized void releaseUpTo(long index) {
+        releasedIndex = Math.max(releasedIndex, index);
+    }
+
     /** Returns true if it was for lack of room that the log last passed a checkpoint that was being sent. */
     public synchronized boolean wasCutForRoom() {
         return cutForRoom;
@@ -288,7 +296,7 @@ public final class KeptLog {
 
     /** The last index with so much behind it, or -1. */
     private long behind(int times) {
-        long index = Math.max(-1, lastIndex - times * maxEntries);
+        long index = Math.max(times == 1 ? releasedIndex : -1, lastIndex - times * maxEntries);
         for (Mark mark : marks) {
             if (bytes - mark.bytes() < times * maxBytes) {
                 break;

@@ -100,6 +100,11 @@ public final class StoreUpkeep {
         return compaction.copy();
     }
 
+    /** As {@link ManagedStore#purge}. It blocks. */
+    public void purge(long budgetBytes) {
+        store.ifPresent(open -> open.purge(budgetBytes));
+    }
+
     /** Deletes the old checkpoints that a transfer or a check has kept until now. An idle shard makes no later one that would do so. */
     public void releaseSparedCheckpoints() {
         if (checkpoints.hasSpared()) {
