@@ -20,14 +20,19 @@ import io.quorate.statemachine.client.wire.ClientRequest.Hello;
 import io.quorate.statemachine.client.wire.RequestCodec;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.node.ops.TailOperations;
 import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.tables.TableClient;
+import io.quorate.tables.Watch;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.IdempotencyKey;
+import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -63,7 +68,7 @@ record CallerTrials(LocalCluster nodes, TrialCredentials credentials, ShardId sh
         return TableClient.of(Guests.SCHEMA, client.shard(shard));
     }
 
-    /** Returns the status and the body. A request that names no key gets a new one. */
+    /** Returns the status and the body.  */
     private String post(int node, String token, String path, Bytes body, String... key) throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
@@ -108,6 +113,9 @@ record CallerTrials(LocalCluster nodes, TrialCredentials credentials, ShardId sh
                         .startsWith("200")
                         .contains("reader");
             }
+            try (Watch<String> watch = tables(writer).watch(new WhoAmI("hall"))) {
+                assertThat(watch.next()).isEqualTo("writer");
+            }
             assertThat(post(1, "operator", "/commands/Enter", hall)).contains("operator");
             assertThat(tables(writer)
                             .withReads(ReadConsistency.LINEARIZABLE, ReadPreference.SECONDARY)
@@ -133,8 +141,25 @@ record CallerTrials(LocalCluster nodes, TrialCredentials credentials, ShardId sh
                     nodes.address(3), LogOps.QUERY, new LogOps.Query(shard, forged, Lsn.ZERO, 0), LocalCluster.TIMEOUT);
             assertThat(answer.answer().utf8()).contains("writer");
         }
+        assertThat(callersInTheLogFor(VersionSupport.SERVICES))
+                .contains("writer", "operator")
+                .doesNotContain("root");
+        assertThat(callersInTheLogFor(VersionSupport.OUTCOMES)).isEmpty();
         assertThat(askAsNode(Hello.CALLERS, forged)).contains("root");
         assertThat(askAsNode(Hello.OLDEST, forged)).contains("anonymous");
+    }
+
+    private List<String> callersInTheLogFor(int featureLevelOfReader) {
+        try (AdminClient admin = new AdminClient(Optional.of(credentials.certificate("operator")), Optional.empty())) {
+            LogOps.Tail tail = new LogOps.Tail(shard, new Lsn(1), Optional.empty(), 0, featureLevelOfReader);
+            List<LogEntry> entries = TailOperations.read(
+                            admin.call(nodes.address(1), LogOps.TAIL, tail, LocalCluster.TIMEOUT))
+                    .entries();
+            assertThat(entries).anyMatch(entry -> entry.kind() == EntryKind.USER);
+            return entries.stream()
+                    .flatMap(entry -> entry.record().caller().stream())
+                    .toList();
+        }
     }
 
     private String askAsNode(int protocol, Bytes query) {
