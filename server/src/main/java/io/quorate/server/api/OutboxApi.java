@@ -29,8 +29,6 @@ final class OutboxApi {
     /** It is below the read timeouts of common HTTP clients, and the time that a stopping node gives its requests. */
     private static final long MAX_WAIT_MILLIS = 5000;
 
-    private static final long POLL_MILLIS = 200;
-
     /** A consumer that is forgotten begins again at the first key. */
     private static final int MAX_CONSUMERS = 4096;
 
@@ -71,14 +69,15 @@ final class OutboxApi {
     private CompletableFuture<HttpReply> receive(
             HttpCall call, long deadlineNanos, List<ShardId> shards, JsonOutbox.Reach reach) {
         shards.forEach(shard -> call.reauthorize(AccessRole.WRITER, shard));
-        return outbox(call).receive(shards, reach, call.executor()).thenCompose(events -> {
+        JsonOutbox outbox = outbox(call);
+        return outbox.receive(shards, reach, call.executor()).thenCompose(events -> {
             long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
             if (!events.isEmpty() || leftMillis <= 0) {
                 return CompletableFuture.completedFuture(ApiJson.ok(
                         new Batch(events.stream().map(OutboxApi::event).toList())));
             }
-            return new CompletableFuture<Boolean>()
-                    .completeOnTimeout(true, Math.min(leftMillis, POLL_MILLIS), TimeUnit.MILLISECONDS)
+            return outbox.arrival(shards, reach)
+                    .completeOnTimeout(null, leftMillis, TimeUnit.MILLISECONDS)
                     .thenComposeAsync(woken -> receive(call, deadlineNanos, shards, reach), call.executor());
         });
     }

@@ -26,7 +26,7 @@ record OutboxPaths(String base, JsonSchemas schemas, Parameter waitMillis) {
             return;
         }
         Schema receipts = schemas.component(
-                "Acknowledgement",
+                "OutboxReceipts",
                 required(JsonSchemas.type("object")
                         .addProperty("receipts", JsonSchemas.array(JsonSchemas.type("string")))));
         for (Catalog.OutboxInfo outbox : outboxes) {

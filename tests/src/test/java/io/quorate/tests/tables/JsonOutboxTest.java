@@ -142,6 +142,19 @@ class JsonOutboxTest {
     }
 
     @Test
+    void aWaitEndsWithAnEventOfAnyShard() {
+        driver.splitAt("m");
+        List<ShardId> halves = List.copyOf(shards().keySet());
+        CompletableFuture<?> arrival = notices.arrival(halves, this::reach);
+        assertThat(arrival).isNotDone();
+
+        announce("z", 1);
+
+        arrival.join();
+        assertThat(notices.arrival(halves, this::reach)).isDone();
+    }
+
+    @Test
     void aReceiptKeepsItsFormat() {
         announce("a", 1);
         assertThat(receipts(receive(notices)))

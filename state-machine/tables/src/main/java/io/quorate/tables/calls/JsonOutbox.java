@@ -3,6 +3,7 @@ package io.quorate.tables.calls;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.watch.QueryWatch;
 import io.quorate.tables.calls.CallException.Reason;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Shape;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -41,11 +43,20 @@ public final class JsonOutbox {
     /** An event whose value is JSON. */
     public record Received(EventKey key, String value, String receipt) {}
 
+    /** A watch that no request needs any more ends after this time. */
+    private static final long WATCH_MILLIS = 20_000;
+
+    /** The time between reads while a shard cannot be watched. */
+    private static final long POLL_MILLIS = 200;
+
     private final ShardId source;
     private final String outbox;
 
     /** Where the next page of a shard continues, unless that is its start. */
     private final Map<ShardId, Bytes> cursors = new ConcurrentHashMap<>();
+
+    /** Requests share these, or each event of a busy shard would leave one more watcher at every idle one. */
+    private final Map<ShardId, CompletableFuture<Void>> arrivals = new ConcurrentHashMap<>();
 
     private volatile Optional<ShardId> lastAsked = Optional.empty();
     private volatile boolean declared;
@@ -122,6 +133,50 @@ public final class JsonOutbox {
             shape.ifPresent(found -> declared = true);
             return shape;
         });
+    }
+
+    /** Completes when a shard may have events. It never fails, because the next {@link #receive} meets the same cause. */
+    public CompletableFuture<?> arrival(List<ShardId> shards, Reach reach) {
+        return CompletableFuture.anyOf(
+                shards.stream().map(shard -> arrival(shard, reach)).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<Void> arrival(ShardId id, Reach reach) {
+        CompletableFuture<Void> arrival = new CompletableFuture<>();
+        CompletableFuture<Void> running = arrivals.putIfAbsent(id, arrival);
+        if (running != null) {
+            return running;
+        }
+        CompletableFuture.completedFuture(id)
+                .thenCompose(reach)
+                .thenCompose(this::watch)
+                .exceptionallyCompose(failure -> pause())
+                .thenRun(() -> {
+                    arrivals.remove(id);
+                    arrival.complete(null);
+                });
+        return arrival;
+    }
+
+    /** Watches the first page. If that has only another shard's events, as it may until a split's trim, it says nothing about the rest. */
+    private CompletableFuture<RawPage> watch(ShardClient shard) {
+        Reserved first = new Reserved.ReadEvents(outbox, Optional.empty());
+        QueryWatch<RawPage> pages =
+                new QueryWatch<>(watched -> read(watched.apply(shard), first).thenApply(RawPage.CODEC::decode));
+        return pages.next()
+                .thenCompose(page -> {
+                    if (!page.rows().isEmpty()) {
+                        return CompletableFuture.completedFuture(page);
+                    }
+                    return page.next().isPresent()
+                            ? pause()
+                            : pages.next().completeOnTimeout(page, WATCH_MILLIS, TimeUnit.MILLISECONDS);
+                })
+                .whenComplete((page, failure) -> pages.close());
+    }
+
+    private static <T> CompletableFuture<T> pause() {
+        return new CompletableFuture<T>().completeOnTimeout(null, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static CompletableFuture<Bytes> read(ShardClient shard, Reserved query) {
