@@ -163,7 +163,7 @@ final class BalancedCluster {
         run(Stream.concat(Stream.of(command), connection).toArray(String[]::new));
     }
 
-    private static String run(String... command) {
+    static String run(String... command) {
         StringWriter out = new StringWriter();
         StringWriter errors = new StringWriter();
         int code = Main.commandLineFor(command)

@@ -81,11 +81,15 @@ final class Browser implements AutoCloseable {
 
     /** Opens the page at a loopback port, and discards the logs of earlier pages. */
     void open(int port) {
+        open(port, TopologyPage.PATH);
+    }
+
+    void open(int port, String path) {
         driver.get("about:blank");
         log("browser");
         log("performance");
         origin = "http://127.0.0.1:" + port;
-        driver.get(origin + TopologyPage.PATH);
+        driver.get(origin + path);
     }
 
     /** Opens an empty tab, switches to it and returns its handle. */

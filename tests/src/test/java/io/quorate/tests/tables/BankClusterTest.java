@@ -23,7 +23,6 @@ import io.quorate.topology.route.Route;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.IdempotencyKey;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,8 +37,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
-import java.util.function.UnaryOperator;
-import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs examples/bank under three daemons, and makes transfers through a kill, a split of each side and a rolling upgrade. */
 class BankClusterTest {
-    private static final Path EXAMPLE = Path.of("../examples/bank/src/main");
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int NODES = 3;
     private static final String LOW = "abcdefghijkl";
@@ -71,10 +67,10 @@ class BankClusterTest {
     @Test
     @Tag("integration")
     void eachBalanceIsExactOnceTheMessagesHaveDrained() throws Exception {
-        assertThat(Files.readAllLines(EXAMPLE.resolve("java/com/example/bank/Bank.java")))
+        assertThat(Files.readAllLines(BankJar.EXAMPLE.resolve("java/com/example/bank/Bank.java")))
                 .hasSizeLessThanOrEqualTo(100);
-        String first = build("first", source -> source);
-        String second = build("second", source -> source.replace(
+        String first = BankJar.build(directory, "first", source -> source);
+        String second = BankJar.build(directory, "second", source -> source.replace(
                         "String from, long cents) implements Call<Boolean>",
                         "String from, long cents, int priority) implements Call<Boolean>")
                 .replace("from.name(), transfer.cents())", "from.name(), transfer.cents(), 1)")
@@ -133,33 +129,6 @@ class BankClusterTest {
             assertThat(balances().values().stream().mapToLong(Long::longValue).sum())
                     .isEqualTo(expected.size() * OPENING_CENTS);
         }
-    }
-
-    /** Makes a jar of the example, and returns the line of a node's file that names it. */
-    private String build(String name, UnaryOperator<String> edit) throws IOException {
-        Path classes = Files.createDirectory(directory.resolve(name));
-        Path source = Files.writeString(
-                classes.resolve("Bank.java"),
-                edit.apply(Files.readString(EXAMPLE.resolve("java/com/example/bank/Bank.java"))));
-        Path jar = directory.resolve(name + ".jar");
-        String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-        run("javac", "-proc:none", "-cp", classPath, "-d", classes.toString(), source.toString());
-        run(
-                "jar",
-                "cf",
-                jar.toString(),
-                "-C",
-                classes.toString(),
-                "com",
-                "-C",
-                EXAMPLE.resolve("resources").toString(),
-                "META-INF");
-        return "applications: [" + jar + "]\n";
-    }
-
-    private static void run(String tool, String... arguments) {
-        assertThat(ToolProvider.findFirst(tool).orElseThrow().run(System.out, System.err, arguments))
-                .isZero();
     }
 
     private int restart(NodeProcesses nodes, ClusterAdmin admin, int node, String settings, boolean kills)
