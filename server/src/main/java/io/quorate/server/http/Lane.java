@@ -16,7 +16,7 @@ public enum Lane {
     /** Reads and writes of a shard's data. They hold no thread. */
     KEYS(4096, 0, 100_000, 2 << 20),
     /** Responses that stay open. They hold no thread, but they keep their bodies. */
-    STREAMS(4096, 0, 1000, 4 << 10);
+    STREAMS(4096, 0, 1000, 16 << 10);
 
     /** 0 for no limit. */
     final int maxRunning;

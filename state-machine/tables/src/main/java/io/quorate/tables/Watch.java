@@ -37,25 +37,22 @@ public final class Watch<R> implements AutoCloseable {
      * @throws java.util.concurrent.CancellationException if the watch is closed
      */
     public R next() {
-        return decoder.apply(await(answers.next(), Long.MAX_VALUE).orElseThrow());
+        return await(nextAsync(), Long.MAX_VALUE).orElse(null);
     }
 
     /** Waits for the next result, and returns empty if there is none in time. */
     public Optional<R> next(Duration timeout) {
-        return await(answers.next(), TimeUnit.NANOSECONDS.convert(timeout)).map(decoder);
+        return await(nextAsync(), TimeUnit.NANOSECONDS.convert(timeout));
     }
 
-    /** Returns the next result without waiting. The future completes on the client's thread; cancel it to stop waiting. */
+    /** Returns the next result without waiting. The future completes on the client's thread, whose callbacks must not wait for this watch. Cancel it to stop waiting. */
     public CompletableFuture<R> nextAsync() {
-        CompletableFuture<Bytes> answer = answers.next();
-        CompletableFuture<R> result = answer.thenApply(decoder);
-        result.whenComplete((value, failure) -> answer.cancel(false));
-        return result;
+        return answers.next(decoder);
     }
 
-    private static Optional<Bytes> await(CompletableFuture<Bytes> answer, long nanos) {
+    private static <R> Optional<R> await(CompletableFuture<R> answer, long nanos) {
         try {
-            return Optional.of(answer.get(nanos, TimeUnit.NANOSECONDS));
+            return Optional.ofNullable(answer.get(nanos, TimeUnit.NANOSECONDS));
         } catch (TimeoutException late) {
             return answer.cancel(false) ? Optional.empty() : await(answer, nanos);
         } catch (InterruptedException interrupted) {

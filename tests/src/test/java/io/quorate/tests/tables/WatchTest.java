@@ -8,6 +8,7 @@ import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.client.wire.WaitQuery;
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.watch.QueryWatch;
 import io.quorate.tables.Refusal;
 import io.quorate.tables.Request;
 import io.quorate.tables.Schema;
@@ -107,6 +108,17 @@ class WatchTest {
         sum.close();
         assertThat(next).isCompletedExceptionally();
         assertThatThrownBy(sum::next).isInstanceOf(CancellationException.class);
+    }
+
+    @Test
+    void aReadThatOutlastsItsCallerIsKeptForTheNext() {
+        CompletableFuture<String> slow = new CompletableFuture<>();
+        List<CompletableFuture<String>> reads = new ArrayList<>(List.of(slow));
+        QueryWatch<String> watch = new QueryWatch<>(shards -> reads.remove(0));
+        watch.next().cancel(false);
+        slow.complete("late");
+
+        assertThat(watch.next()).isCompletedWithValue("late");
     }
 
     @Test

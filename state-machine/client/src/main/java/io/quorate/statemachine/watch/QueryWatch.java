@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -40,15 +41,30 @@ public final class QueryWatch<T> implements AutoCloseable {
         CompletableFuture<T> run(UnaryOperator<ShardClient> watched);
     }
 
+    private record Wanted<T, R>(CompletableFuture<R> future, Function<T, R> conversion) {
+        /** Returns false if the caller has given up. */
+        boolean take(T result) {
+            try {
+                return future.complete(conversion.apply(result));
+            } catch (RuntimeException e) {
+                return future.completeExceptionally(e);
+            }
+        }
+    }
+
     private final Read<T> read;
 
     // Guarded by this. No future is completed under the lock.
     private final Map<ShardId, ShardWait> waits = new HashMap<>();
     private final Set<ShardWait> sent = Collections.newSetFromMap(new IdentityHashMap<>());
-    private CompletableFuture<T> wanted = CompletableFuture.completedFuture(null);
-    private Optional<T> delivered = Optional.empty();
+    private Wanted<T, ?> wanted = new Wanted<T, T>(CompletableFuture.completedFuture(null), Function.identity());
+    private Optional<T> last = Optional.empty();
+
+    /** The last result, until a caller has it. A caller whose timeouts are shorter than a read would otherwise never get one. */
+    private Optional<T> untaken = Optional.empty();
+
     private boolean stale = true;
-    private boolean reading;
+    private boolean busy;
     private boolean admitted;
     private boolean lastWaitFailed;
     private int renewals;
@@ -59,34 +75,43 @@ public final class QueryWatch<T> implements AutoCloseable {
     }
 
     /**
-     * Returns the present result at first, and then the next that differs from the last. Until the future is done, each call returns the same
-     * one. A caller that cancels it, or lets it time out, misses nothing. It fails as the read does, or with {@code QUEUE_FULL} if a node has
-     * no room for a new watcher, and the next call then tries again.
+     * Returns the present result at first, and then the next that differs from the last. It cancels the future of an earlier call. A caller
+     * that cancels the future, or lets it time out, misses nothing. The future fails as the read does, or with {@code QUEUE_FULL} if a node
+     * has no room for a new watcher, and the next call then tries again.
      */
     public CompletableFuture<T> next() {
-        CompletableFuture<T> next;
-        synchronized (this) {
-            if (wanted.isDone()) {
-                wanted = new CompletableFuture<>();
-            }
-            next = wanted;
-        }
-        advance();
-        return next;
+        return next(Function.identity());
     }
 
-    /** Takes the next step, if a caller waits and no read is under way. */
+    /** Does the same, and converts the result. If that throws, the future fails and the result counts as taken. */
+    public <R> CompletableFuture<R> next(Function<T, R> conversion) {
+        Wanted<T, R> next = new Wanted<>(new CompletableFuture<>(), conversion);
+        Wanted<T, ?> earlier;
+        synchronized (this) {
+            earlier = wanted;
+            wanted = next;
+        }
+        earlier.future.cancel(false);
+        advance();
+        return next.future;
+    }
+
+    /** Takes the next step, if a caller waits and no other step is under way. */
     private void advance() {
         List<Runnable> steps = new ArrayList<>();
         synchronized (this) {
-            CompletableFuture<T> next = wanted;
+            Wanted<T, ?> next = wanted;
             if (closed) {
-                steps.add(() -> next.cancel(false));
-            } else if (next.isDone() || reading) {
+                steps.add(() -> next.future.cancel(false));
+            } else if (next.future.isDone() || busy) {
                 return;
+            } else if (untaken.isPresent()) {
+                T result = untaken.get();
+                busy = true;
+                steps.add(() -> offer(result, next));
             } else if (stale) {
                 stale = false;
-                reading = true;
+                busy = true;
                 steps.add(this::read);
             } else {
                 boolean first = !admitted;
@@ -107,44 +132,46 @@ public final class QueryWatch<T> implements AutoCloseable {
                 .thenCompose(each -> each.run(shard -> new ObservedShard(shard, seen)))
                 .whenComplete((result, failure) -> {
                     if (failure == null) {
-                        deliver(Optional.of(result), seen);
+                        received(result, seen);
                     } else {
                         fail(Completions.cause(failure), true);
                     }
                 });
     }
 
-    private void deliver(Optional<T> result, Map<ShardId, ShardWait> seen) {
-        Optional<T> before;
-        CompletableFuture<T> next;
+    private void received(T result, Map<ShardId, ShardWait> seen) {
         synchronized (this) {
-            reading = false;
+            busy = false;
             renewals = 0;
             // A wait that is still at its replica serves the next round too.
             waits.keySet().retainAll(seen.keySet());
             seen.forEach((shard, wait) ->
                     waits.merge(shard, wait, (old, now) -> sent.contains(old) && old.isSameAs(now) ? old : now));
-            before = delivered;
-            delivered = result.equals(before) ? before : result;
-            next = wanted;
-        }
-        if (!result.equals(before) && !next.complete(result.orElseThrow())) {
-            synchronized (this) { // The caller has given up, and gets a fresh result when it asks again.
-                delivered = delivered == result ? before : delivered;
-                stale = true;
+            if (!last.equals(Optional.of(result))) {
+                last = Optional.of(result);
+                untaken = last;
             }
         }
         advance();
     }
 
-    private void fail(Throwable cause, boolean endsRead) {
-        CompletableFuture<T> next;
+    private void offer(T result, Wanted<T, ?> next) {
+        boolean taken = next.take(result);
         synchronized (this) {
-            reading &= !endsRead;
+            busy = false;
+            untaken = taken ? Optional.empty() : untaken;
+        }
+        advance();
+    }
+
+    private void fail(Throwable cause, boolean endsRead) {
+        Wanted<T, ?> next;
+        synchronized (this) {
+            busy &= !endsRead;
             stale = true;
             next = wanted;
         }
-        next.completeExceptionally(cause);
+        next.future.completeExceptionally(cause);
         advance();
     }
 

@@ -6,6 +6,7 @@ import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.store.apply.StateReader;
 import io.quorate.statemachine.store.watch.ReadSet;
 import io.quorate.statemachine.store.watch.Watchers;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.resource.WatchRoom;
 import java.time.Duration;
@@ -44,28 +45,30 @@ final class WaitingQueries {
         // Entering before the barrier makes sure that a change of the replica's role is seen by one of the two.
         Watchers.Waiter waiter = watchers.enter(changed);
         answer.whenComplete((result, failure) -> waiter.leave());
-        ReadSet read = new ReadSet();
+        long quarter = timeout.toNanos() / 4;
+        long endNanos = arrivedNanos + quarter + ThreadLocalRandom.current().nextLong(quarter + 1);
+        // All of this runs on the query's thread, so no more waiters collect keys than there are such threads.
         Supplier<QueryResult> query = () -> {
+            ReadSet read = new ReadSet();
             waiter.beginRead();
             QueryResult result = reader.query(wait.query(), read::recording);
-            return new QueryResult(result.applied(), WaitQuery.digestOf(result.value()));
-        };
-        CompletableFuture.completedFuture(query).thenCompose(runner).whenComplete((digest, failure) -> {
-            long bytes = failure == null ? WatchRoom.bytesOf(wait.query().length(), read.heapBytes()) : 0;
-            if (failure != null) {
-                answer.completeExceptionally(failure);
-            } else if (!room.tryTake(bytes, wait.first())) {
-                answerAt(answer, Outcome.FULL, arrivedNanos);
-            } else {
-                answer.whenComplete((result, none) -> room.giveBack(bytes));
-                if (digest.value().equals(wait.digest())) {
-                    long quarter = timeout.toNanos() / 4;
-                    long holdNanos = quarter + ThreadLocalRandom.current().nextLong(quarter + 1);
-                    answerAt(answer, Outcome.UNCHANGED, arrivedNanos + holdNanos);
-                    waiter.await(read);
+            waiter.await(read);
+            long bytes = WatchRoom.bytesOf(wait.query().length(), read.heapBytes());
+            if (room.tryTake(bytes, wait.first())) {
+                answer.whenComplete((outcome, failure) -> room.giveBack(bytes));
+                if (WaitQuery.digestOf(result.value()).equals(wait.digest())) {
+                    answerAt(answer, Outcome.UNCHANGED, endNanos);
                 } else {
                     changed.run();
                 }
+            } else {
+                answerAt(answer, Outcome.FULL, arrivedNanos);
+            }
+            return new QueryResult(result.applied(), Bytes.EMPTY);
+        };
+        CompletableFuture.completedFuture(query).thenCompose(runner).whenComplete((ran, failure) -> {
+            if (failure != null) {
+                answer.completeExceptionally(failure);
             }
         });
         return answer;

@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.wal.log.Bytes;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -35,7 +36,7 @@ public final class ReadSet {
     private final Set<Span> spans = new HashSet<>();
     private boolean known;
 
-    static Bytes commonPrefix(Bytes one, Bytes other) {
+    private static Bytes commonPrefix(Bytes one, Bytes other) {
         int length = 0;
         while (length < one.length() && length < other.length() && one.at(length) == other.at(length)) {
             length++;
@@ -56,6 +57,10 @@ public final class ReadSet {
 
     Collection<Span> spans() {
         return spans;
+    }
+
+    boolean containsAny(List<Bytes> keys) {
+        return spans.stream().anyMatch(span -> keys.stream().anyMatch(span::contains));
     }
 
     /** Estimates its memory while it waits. */

@@ -50,9 +50,10 @@ public final class Watchers {
             }
         }
 
-        /** Waits for a write to what the query has read. That may have happened already. */
+        /** Waits for a write to what the query has read, which may have happened already. Until this call, each batch costs a copy. */
         public void await(ReadSet read) {
-            List<Waiter> woken = new ArrayList<>();
+            List<Bytes> written;
+            boolean missed;
             synchronized (Watchers.this) {
                 reading.remove(this);
                 if (done) {
@@ -60,16 +61,20 @@ public final class Watchers {
                 }
                 spans = read.spans();
                 spans.forEach(span -> index.add(span, this));
-                collected.forEach(key -> index.take(key, waiter -> waiter.end(woken)));
+                written = collected;
                 collected = List.of();
+                missed = sawBatch && !read.isKnown();
                 if (!read.isKnown()) {
                     ofAnyBatch.add(this);
-                    if (sawBatch) {
-                        end(woken);
-                    }
                 }
             }
-            wake(woken);
+            if (missed || read.containsAny(written)) { // The thread that applies must not wait for this comparison.
+                List<Waiter> woken = new ArrayList<>();
+                synchronized (Watchers.this) {
+                    end(woken);
+                }
+                wake(woken);
+            }
         }
 
         public void leave() {
