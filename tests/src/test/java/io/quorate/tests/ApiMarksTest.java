@@ -129,7 +129,13 @@ class ApiMarksTest {
                         .filter(used -> used.getPackageName().startsWith("io.quorate.statemachine") && !isStable(used))
                         .map(JavaClass::getSimpleName)
                         .distinct())
-                .containsOnly("Inspectable", "MessageSender", "NamedRequests", "Permission", "RequestObserver");
+                .containsOnly(
+                        "CallerQuery",
+                        "Inspectable",
+                        "MessageSender",
+                        "NamedRequests",
+                        "Permission",
+                        "RequestObserver");
     }
 
     /** In a subclass, an inherited member type hides the user's own type of that name, and any imported one. */

@@ -1,6 +1,5 @@
 package io.quorate.tables;
 
-import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.access.NamedRequests;
 import io.quorate.statemachine.access.Permission;
 import io.quorate.statemachine.app.Application;
@@ -9,6 +8,7 @@ import io.quorate.statemachine.app.RequestObserver;
 import io.quorate.statemachine.app.RequestObserver.Source;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.statemachine.route.NodeCommands;
 import io.quorate.tables.calls.PendingMessages;

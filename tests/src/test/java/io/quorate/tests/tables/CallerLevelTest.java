@@ -2,7 +2,7 @@ package io.quorate.tests.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.access.CallerQuery;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.tables.TableApplication;
 import io.quorate.tables.codec.TupleWriter;

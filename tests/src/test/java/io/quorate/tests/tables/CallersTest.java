@@ -3,8 +3,8 @@ package io.quorate.tests.tables;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.client.TypedShard.NoResultException;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.tables.Caller;
 import io.quorate.tables.Reads;
 import io.quorate.tables.Request;

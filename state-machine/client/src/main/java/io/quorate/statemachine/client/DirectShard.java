@@ -1,7 +1,7 @@
 package io.quorate.statemachine.client;
 
-import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.client.core.AppendConditions;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;

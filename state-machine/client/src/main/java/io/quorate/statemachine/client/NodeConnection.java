@@ -1,11 +1,11 @@
 package io.quorate.statemachine.client;
 
-import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.client.net.ConnectionProblem;
 import io.quorate.statemachine.client.net.QuorateMethods;
 import io.quorate.statemachine.client.net.silence.ConnectionObserver;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.client.wire.ClientRequest;
 import io.quorate.statemachine.client.wire.OldestRelease;
 import io.quorate.statemachine.client.wire.RequestCodec;

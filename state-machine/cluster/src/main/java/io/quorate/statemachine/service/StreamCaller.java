@@ -3,7 +3,7 @@ package io.quorate.statemachine.service;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.access.CallerNames;
-import io.quorate.statemachine.access.CallerQuery;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.client.wire.ClientRequest.Hello;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogRecord;

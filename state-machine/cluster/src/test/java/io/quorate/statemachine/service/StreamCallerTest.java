@@ -6,7 +6,7 @@ import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.AccessToken;
-import io.quorate.statemachine.access.CallerQuery;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.client.wire.ClientRequest.Hello;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.Bytes;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.raft;
 
-import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.raft.compat.RatisCompatibility;
 import io.quorate.statemachine.raft.storage.GroupLogs;
 import io.quorate.statemachine.raft.sync.RaftSync;

@@ -1,9 +1,9 @@
 package io.quorate.tests.kit;
 
-import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.client.wire.WaitQuery;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.MessageSender;

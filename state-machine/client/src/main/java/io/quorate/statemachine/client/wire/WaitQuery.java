@@ -1,6 +1,5 @@
 package io.quorate.statemachine.client.wire;
 
-import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Sha256;
 

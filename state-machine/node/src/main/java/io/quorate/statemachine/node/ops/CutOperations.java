@@ -1,7 +1,7 @@
 package io.quorate.statemachine.node.ops;
 
-import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.route.MessageSender;

@@ -4,7 +4,7 @@ import static io.quorate.statemachine.node.ops.NodeOperations.await;
 
 import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.access.CallerNames;
-import io.quorate.statemachine.access.CallerQuery;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.QueryResult;

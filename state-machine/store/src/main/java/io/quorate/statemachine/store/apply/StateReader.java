@@ -1,10 +1,10 @@
 package io.quorate.statemachine.store.apply;
 
-import io.quorate.statemachine.access.CallerQuery;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.concurrent.SharedUse;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;

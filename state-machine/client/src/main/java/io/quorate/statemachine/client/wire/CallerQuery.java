@@ -1,4 +1,4 @@
-package io.quorate.statemachine.access;
+package io.quorate.statemachine.client.wire;
 
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
