@@ -104,6 +104,10 @@ class TablesCommandTest {
                     .contains("line 2: field number: expected an integer");
 
             followTheManual(nodes);
+            assertThat(nodes.run("log tail left --json") + nodes.run("log tail right --json"))
+                    .contains("{\"quorate.Put\":{\"table\":\"orders\"", "\"cents\":\"250\"")
+                    .contains(
+                            "{\"quorate.Delete\":{\"table\":\"orders\",\"key\":{\"customer\":\"bob\",\"number\":\"9\"}}}");
             checkOptionsOfScanAndPut(nodes);
         }
     }
