@@ -21,11 +21,11 @@ import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.client.wire.WaitQuery;
 import io.quorate.statemachine.kv.client.KvClient;
-import io.quorate.statemachine.route.NodeCommands;
 import io.quorate.statemachine.route.Router;
 import io.quorate.tables.TableClient;
 import io.quorate.tables.Watch;
 import io.quorate.tables.wire.CallQuery;
+import io.quorate.tables.wire.Correction;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.RowQuery;
@@ -166,7 +166,7 @@ final class LimitedCallers implements AutoCloseable {
                 new Reserved.Insert("orders", List.of()).encode(),
                 new Reserved.Acknowledge("payments", List.of()).encode(),
                 new Messages.Resolve(List.of(), true).encode(),
-                NodeCommands.CORRECTION,
+                Correction.START,
                 Bazaar.SCHEMA.encode(new Cart("ann")),
                 Bytes.utf8("?"))) {
             assertDenied(shard.appendAndWait(command));

@@ -10,7 +10,6 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.route.MessageSender;
-import io.quorate.statemachine.route.NodeCommands;
 import io.quorate.tables.calls.PendingMessages;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
@@ -118,7 +117,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
         Layout layout = schema.layout(applyVersion);
         if (command.startsWith(Messages.START)) {
             Messages.decode(command).ifPresent(MessageRequests::validate);
-        } else if (command.startsWith(NodeCommands.CORRECTION)) {
+        } else if (command.startsWith(Correction.START)) {
             Corrections.validate(layout, Correction.decode(command).orElseThrow());
         } else if (command.startsWith(Reserved.MARK)) {
             ReservedRequests.validate(layout, Reserved.decode(command));
@@ -173,8 +172,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
                         transaction,
                         (message, revision, random) -> receive(layout, message, entry, revision, random, transaction));
             };
-        } else if (command.startsWith(NodeCommands.CORRECTION)
-                && transaction.featureLevel() >= VersionSupport.SERVICES) {
+        } else if (command.startsWith(Correction.START) && transaction.featureLevel() >= VersionSupport.SERVICES) {
             Correction correction = Correction.decode(command).orElseThrow();
             Corrections.validate(layout, correction);
             return () -> Corrections.apply(layout.table(correction.table()), correction, transaction);

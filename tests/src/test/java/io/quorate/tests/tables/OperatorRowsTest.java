@@ -3,6 +3,7 @@ package io.quorate.tests.tables;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.statemachine.route.NodeCommands;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.rows.RowCount;
 import io.quorate.tables.rows.RowCount.Group;
@@ -255,6 +256,7 @@ class OperatorRowsTest {
         Bytes command = new Correction("items", key, Optional.of(Bytes.utf8("f")), Optional.of(key)).encode();
         assertThat(HexFormat.of().formatHex(command.toArray()))
                 .isEqualTo("fe02526f7700" + "026974656d7300" + "01027800ff150500" + "016600" + "01027800ff150500");
+        assertThat(NodeCommands.includes(command)).as("it needs an operator").isTrue();
 
         try (ShardDriver old = ShardDriver.of(() -> Level12.of(new Stock()), 1)) {
             Bytes unknown = new TupleWriter().raw(Reserved.MARK).string("Row").toBytes();

@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 public final class NodeCommands {
     /** The byte 0xfe, and the string {@code Row} as an element of a tuple. The name of a table follows as another. */
-    public static final Bytes CORRECTION = Bytes.wrap(new byte[] {(byte) 0xfe, 2, 'R', 'o', 'w', 0});
+    private static final Bytes CORRECTION = Bytes.wrap(new byte[] {(byte) 0xfe, 2, 'R', 'o', 'w', 0});
 
     /** The byte 0xfe, and the string {@code Messages} as an element of a tuple. */
     private static final Bytes START =

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.route.NodeCommands;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.Shape;
@@ -103,7 +102,7 @@ public final class LoggedCommands {
             return json.toString();
         } else if (ofMessages.isPresent()) {
             return generic(MESSAGES, Messages.START, entry);
-        } else if (entry.startsWith(NodeCommands.CORRECTION)) {
+        } else if (entry.startsWith(Correction.START)) {
             return correction(catalog, Correction.decode(entry).orElseThrow());
         } else if (Reserved.decode(entry) instanceof Reserved.Insert insert) {
             Catalog.TableInfo table = find(catalog.tables(), Catalog.TableInfo::storedName, insert.table());

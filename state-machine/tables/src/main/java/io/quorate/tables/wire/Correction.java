@@ -1,6 +1,5 @@
 package io.quorate.tables.wire;
 
-import io.quorate.statemachine.route.NodeCommands;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
@@ -9,20 +8,24 @@ import java.util.Optional;
 
 /**
  * An operator's command that stores or deletes one row, and runs no handler. It needs feature level 13. Its result is the row as it was stored,
- * or no bytes after a deletion. {@link NodeCommands} recognizes its first bytes, and reads the table's name for the audit log.
+ * or no bytes after a deletion. {@code NodeCommands} recognizes its first bytes, and reads the table's name for the audit log.
  *
  * @param key a tuple of the key's fields
  * @param expected the fingerprint that the present row must have, or empty if there must be none. So the log gets no further copy of that row
  * @param row empty to delete
  */
 public record Correction(String table, Bytes key, Optional<Bytes> expected, Optional<Bytes> row) {
+    /** The first bytes of each. */
+    public static final Bytes START =
+            new TupleWriter().raw(Reserved.MARK).string("Row").toBytes();
+
     /** The code of the refusal if the present row is not the expected one. */
     public static final String ROW_CHANGED = "row-changed";
 
     private static final TupleCodec<Correction> CODEC = Codecs.NEWEST.of(Correction.class);
 
     public Bytes encode() {
-        TupleWriter out = new TupleWriter().raw(NodeCommands.CORRECTION);
+        TupleWriter out = new TupleWriter().raw(START);
         CODEC.write(out, this);
         return out.toBytes();
     }
@@ -33,8 +36,8 @@ public record Correction(String table, Bytes key, Optional<Bytes> expected, Opti
      * @throws IllegalArgumentException if it is malformed
      */
     public static Optional<Correction> decode(Bytes command) {
-        int start = NodeCommands.CORRECTION.length();
-        return command.startsWith(NodeCommands.CORRECTION)
+        int start = START.length();
+        return command.startsWith(START)
                 ? Optional.of(CODEC.decode(command.slice(start, command.length() - start)))
                 : Optional.empty();
     }
