@@ -104,8 +104,7 @@ class OwnershipRulesTest {
                         "ClientThreads",
                         "AdminClient",
                         "UdpMembership",
-                        // These keep a released signature, which no node uses.
-                        "AddressExchange",
+                        // It keeps a released signature, which no node uses.
                         "EngineContext");
     }
 

@@ -173,6 +173,11 @@ class OptionValuesTest {
             Map.entry("--workloads", List.of("e", "")),
             Map.entry("--html", FILES_TO_WRITE),
             Map.entry("--input", FILES_TO_READ),
+            Map.entry("--sort", List.of("size", "")),
+            Map.entry("--route", NAMES),
+            Map.entry("--commands", List.of("a b", "")),
+            Map.entry("--queries", List.of("a b", "")),
+            Map.entry("--outboxes", List.of("a b", "")),
             Map.entry("--was", FILES_TO_READ),
             Map.entry("--where", List.of("no-value")),
             Map.entry("--data-directory", List.of("/no/such/directory", "pom.xml", "target")),
@@ -239,6 +244,7 @@ class OptionValuesTest {
             Map.entry("TABLE", "orders"),
             Map.entry("REQUEST", "Place"),
             Map.entry("JSON", "{}"),
+            Map.entry("BUILD", "target/classes"),
             Map.entry("VALUE", "v"));
 
     /** What commands cannot do without, besides parameters. */
