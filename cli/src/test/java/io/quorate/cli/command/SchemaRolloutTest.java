@@ -243,7 +243,7 @@ class SchemaRolloutTest {
             nodes.eventually("shards upgrade " + shard + " --apply-version 2");
             progress.run();
             if (shard.equals("low")) {
-                assertThat(nodes.expect(ExitCode.FAILED, "shards upgrade low").err())
+                assertThat(nodes.expect(ExitCode.REFUSED, "shards upgrade low").err())
                         .contains("version 3 drops outbox mails, which still has pending events");
             }
             bank.deliver(MAILS, event -> {});

@@ -20,7 +20,9 @@ import java.util.Set;
 final class Erasures {
     private record Field(Class<?> record, String name) {}
 
+    /** Has the present and the first name of each such field, so that a rename on one side does not end the protection. */
     private final List<String> unknown = new ArrayList<>(0);
+
     private final Set<Field> omitted = new HashSet<>();
     private final Map<Bytes, Map<Field, Integer>> ofDeleted = new HashMap<>();
 
@@ -29,8 +31,9 @@ final class Erasures {
         return new FieldObserver() {
             @Override
             public void omitted(Class<?> record, String field, int since) {
-                if (since > handler.since() && omitted.add(new Field(record, field)) && !unknown.contains(field)) {
+                if (since > handler.since() && omitted.add(new Field(record, field))) {
                     unknown.add(field);
+                    unknown.add(handler.codecs().firstName(record, field));
                 }
             }
         };
@@ -102,7 +105,7 @@ final class Erasures {
         stored.read(new TupleReader(row).observe(new FieldObserver() {
             @Override
             public void filled(Class<?> record, String field) {
-                if (unknown.contains(field)) {
+                if (unknown.contains(field) || unknown.contains(stored.codecs().firstName(record, field))) {
                     filled.merge(new Field(record, field), 1, Integer::sum);
                 }
             }

@@ -45,6 +45,7 @@ final class Handler<Q, R> {
     private final Declaration<Q, R> declaration;
     private final String name;
     private final String shownName;
+    private final Codecs codecs;
     private final TupleCodec<Q> requests;
     private final TupleCodec<R> results;
     private final Shape shapes;
@@ -54,7 +55,7 @@ final class Handler<Q, R> {
     @SuppressWarnings("unchecked") // The builder's signatures make R the type argument of Request.
     Handler(Declaration<Q, R> declaration, Declarations declared, int version) {
         // A query may come before its version, and needs that version's codecs.
-        Codecs codecs = declared.codecs().at(Math.max(declaration.since(), version));
+        this.codecs = declared.codecs().at(Math.max(declaration.since(), version));
         Class<Q> type = declaration.type();
         this.declaration = declaration;
         this.name = declared.changes().nameAt(type, PartChanges.FIRST_NAMES);
@@ -91,8 +92,12 @@ final class Handler<Q, R> {
         return shapes;
     }
 
-    Shape resultShape(Codecs codecs) {
-        return codecs.of(Codecs.typeArgument(type(), Request.class)).shape();
+    Codecs codecs() {
+        return codecs;
+    }
+
+    Shape resultShape(Codecs named) {
+        return named.of(Codecs.typeArgument(type(), Request.class)).shape();
     }
 
     Class<Q> type() {

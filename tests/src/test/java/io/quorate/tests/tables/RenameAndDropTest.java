@@ -12,6 +12,7 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.tables.Request;
 import io.quorate.tables.Schema;
 import io.quorate.tables.Table;
 import io.quorate.tables.TableApplication;
@@ -54,6 +55,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -420,6 +422,64 @@ class RenameAndDropTest {
                         .toBytes());
         assertThat(codec.encode(new Catalog.TableInfo("b", none, none, Optional.of("a"))))
                 .isEqualTo(new TupleWriter().raw(plain).string("a").toBytes());
+    }
+
+    @Test
+    void aDropEndsTheTablesBackfillAndIndexBuild() {
+        Schema schema = New.renaming()
+                .backfill(New.NOTES, note -> note)
+                .index(New.NOTES.index("by-both", "text", "owner"))
+                .version(3)
+                .dropTable(New.NOTES)
+                .build();
+        shard.apply(new Reserved.Insert(
+                        "notes",
+                        IntStream.range(0, 2500)
+                                .mapToObj(i -> new TupleWriter().string("o" + i).toBytes())
+                                .toList())
+                .encode());
+        shard.restart(build(schema));
+        shard.beginUpgrade(2);
+        assertThat(shard.migrateStep()).isTrue();
+
+        shard.upgrade(3);
+
+        assertThat(stateWithoutCatalog().keySet())
+                .extracting(StoreKeys::text)
+                .containsExactly("(\"0\", \"revisions\")");
+    }
+
+    record Card(String owner, String remark) {}
+
+    sealed interface CardCall<R> extends Request<R> {}
+
+    record Save(String owner, String note) implements CardCall<Card> {}
+
+    @Test
+    void anOldClientCannotEraseAFieldThatOnlyTheRowHasRenamed() {
+        Table<Shop.NoteKey, Card> cards = Table.of("cards", Shop.NoteKey.class, Card.class);
+        Schema schema = Schema.builder("cards", CardCall.class)
+                .table(cards)
+                .command(Save.class, (it, state) -> state.put(cards, new Card(it.owner(), it.note())))
+                .version(2)
+                .added(Save.class, "note")
+                .added(Card.class, "remark")
+                .version(3)
+                .renameField(Card.class, "note", "remark")
+                .build();
+        try (ShardDriver other = ShardDriver.of(build(schema))) {
+            TableClient client = TableClient.of(schema, other.route());
+            client.call(new Save("ann", "hello"));
+
+            assertThat(other.apply(new TupleWriter()
+                                    .string("Save")
+                                    .string("ann")
+                                    .toBytes())
+                            .value()
+                            .utf8())
+                    .contains("would erase it in table cards");
+            assertThat(client.call(new Save("ann", ""))).isEqualTo(new Card("ann", ""));
+        }
     }
 
     private static void assertBad(Supplier<Schema.Builder> declarations, String message) {

@@ -76,6 +76,19 @@ public final class Codecs {
         return fields.stream().map(field -> nameOf(record, field)).toList();
     }
 
+    /** Returns the first name of a field that has this name in these codecs. */
+    public String firstName(Class<?> record, String field) {
+        return renames.isEmpty()
+                ? field
+                : FieldRename.nameAt(
+                        renames.stream()
+                                .filter(rename -> rename.version() <= names)
+                                .toList(),
+                        record,
+                        field,
+                        0);
+    }
+
     private String nameOf(Class<?> record, String field) {
         return FieldRename.nameAt(renames, record, field, names);
     }

@@ -60,9 +60,10 @@ public final class VersionOperations {
         boolean changes = !wanted.equals(survey.agreed());
         List<String> objections = changes ? survey.objections(wanted) : List.of();
         int from = survey.agreed().applyVersion();
-        List<String> ofApplication = objections.isEmpty() && wanted.applyVersion() > from
-                ? shard.hostedApplication().upgradeObjections(from, wanted.applyVersion())
-                : List.of();
+        List<String> ofApplication =
+                objections.isEmpty() && wanted.applyVersion() > from && shard.ordering() == Ordering.TOTAL
+                        ? shard.hostedApplication().upgradeObjections(from, wanted.applyVersion())
+                        : List.of();
         if (request.dryRun().orElse(false)) {
             return new Upgrade(
                     survey.agreed(),
