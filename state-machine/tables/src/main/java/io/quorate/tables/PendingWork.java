@@ -1,7 +1,7 @@
 package io.quorate.tables;
 
-import io.quorate.statemachine.app.Inspectable.PendingTimers;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.app.TimerScan;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.keys.Span;
 import io.quorate.tables.messages.MessageRequests;
@@ -43,7 +43,7 @@ final class PendingWork {
     private PendingWork() {}
 
     /** Returns a sentence for each part and kind of work. It reads nothing unless the upgrade drops something. */
-    static List<String> objections(Declarations declared, int from, int to, StateView view, PendingTimers timers) {
+    static List<String> objections(Declarations declared, int from, int to, StateView view, TimerScan timers) {
         PendingWork work = new PendingWork();
         PartChanges changes = declared.changes();
         changes.drops().forEach((part, version) -> {

@@ -8,6 +8,7 @@ import io.quorate.statemachine.app.RequestObserver;
 import io.quorate.statemachine.app.RequestObserver.Source;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.app.TimerScan;
 import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.calls.PendingMessages;
@@ -314,7 +315,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
 
     @Internal
     @Override
-    public final List<String> upgradeObjections(int from, int to, StateView view, PendingTimers timers) {
+    public final List<String> upgradeObjections(int from, int to, StateView view, TimerScan timers) {
         return PendingWork.objections(schema.declared(), from, to, view, timers);
     }
 

@@ -4,7 +4,6 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 
@@ -84,14 +83,8 @@ public interface Inspectable {
         return Optional.empty();
     }
 
-    /** The timers that a shard will fire. */
-    interface PendingTimers {
-        /** Passes on the id and the command of each. */
-        void forEach(BiConsumer<Bytes, Bytes> timer);
-    }
-
     /** Says why a shard must not go from one apply version to a later one yet, in a sentence for each cause. The leader asks before it logs that. */
-    default List<String> upgradeObjections(int from, int to, StateView view, PendingTimers timers) {
+    default List<String> upgradeObjections(int from, int to, StateView view, TimerScan timers) {
         return List.of();
     }
 
