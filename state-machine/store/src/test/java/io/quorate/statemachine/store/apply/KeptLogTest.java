@@ -49,6 +49,16 @@ class KeptLogTest {
         assertThat(byBytes.purgeable(99, UNKNOWN, NOBODY, false)).isEqualTo(19);
     }
 
+    @Test
+    void aPurgeEndsTheWindowOfReadersButSparesWhatAMemberOrACheckpointLacks() {
+        KeptLog kept = after(new KeptLog(50, 1 << 20), 0, 99, 1);
+        kept.releaseUpTo(95);
+        assertThat(kept.purgeable(99, UNKNOWN, NOBODY, false)).isEqualTo(-1);
+        assertThat(kept.purgeable(99, 60, NOBODY, false)).isEqualTo(60);
+        assertThat(kept.purgeable(80, 99, NOBODY, false)).isEqualTo(80);
+        assertThat(kept.purgeable(99, 99, NOBODY, false)).isEqualTo(95);
+    }
+
     /** Without it a member that installs a snapshot under load lacks entries again when it is done, every time. */
     @Test
     void whatFollowsACheckpointThatIsOnItsWayStaysUpToTheSizeOfTheCheckpoint() {
