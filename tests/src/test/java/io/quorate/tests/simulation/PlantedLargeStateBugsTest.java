@@ -24,15 +24,15 @@ class PlantedLargeStateBugsTest {
                 # CheckpointDownloadTest # aPartThatWasDamagedOnTheReceiversDiskIsFetchedAgainFromThere
             wal # wal.transfer.CheckpointDownload # part.crc32c().orElse(found) != found # false \
                 # CheckpointDownloadTest # damageOnTheSendersDiskEndsTheTransferAtThatFile
-            state-machine/store # statemachine.shard.apply.KeptLog # members.neededAfter(), affordableAfter() # upTo, upTo \
+            state-machine/store # statemachine.store.apply.KeptLog # members.neededAfter(), affordableAfter() # upTo, upTo \
                 # KeptLogAbsenceTest # fiveMinutesOfALargeLedgerStayAndGoOnceTheMemberIsCurrent
-            state-machine/store # statemachine.shard.apply.KeptLog # absenceBytes.orElse(stateBytes) # Long.MAX_VALUE \
+            state-machine/store # statemachine.store.apply.KeptLog # absenceBytes.orElse(stateBytes) # Long.MAX_VALUE \
                 # KeptLogAbsenceTest # aMemberThatNeverReturnsLosesItsLogOnceTheStateIsSmaller
-            state-machine/store # statemachine.shard.apply.KeptLog # if (givenUp) # if (false) \
+            state-machine/store # statemachine.store.apply.KeptLog # if (givenUp) # if (false) \
                 # KeptLogAbsenceTest # givingUpLeavesOnlyTheWindow
-            state-machine/store # statemachine.shard.apply.CheckpointStorage # - kept(all) # - (spared ? 0 : kept(all)) \
+            state-machine/store # statemachine.store.apply.CheckpointStorage # - kept(all) # - (spared ? 0 : kept(all)) \
                 # StoreUpkeepTest # aSparedCheckpointStaysWhileItIsTheOnlyOneThatIsKnownToBeDurable
-            state-machine/store # statemachine.shard.apply.CheckpointStorage # all.indexOf(loaded) == all.size() - 1 # true \
+            state-machine/store # statemachine.store.apply.CheckpointStorage # all.indexOf(loaded) == all.size() - 1 # true \
                 # StoreUpkeepTest # aSparedCheckpointStaysWhileItIsTheOnlyOneThatIsKnownToBeDurable
             state-machine/shard # statemachine.shard.lifecycle.CheckpointScrub # name.compareTo(last) <= 0 # false \
                 # CheckpointScrubTest # aPassThatBeginsAtTheBookmarkAlsoReadsTheTablesBeforeIt
