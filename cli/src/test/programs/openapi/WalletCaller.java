@@ -6,8 +6,10 @@ import org.openapitools.client.api.DefaultApi;
 import org.openapitools.client.model.BalanceRequest;
 import org.openapitools.client.model.DepositRequest;
 import org.openapitools.client.model.DepositResponse;
+import org.openapitools.client.model.DepositsEvent;
 import org.openapitools.client.model.EchoRequest;
 import org.openapitools.client.model.EveryoneRequest;
+import org.openapitools.client.model.OutboxReceipts;
 import org.openapitools.client.model.PayRequest;
 import org.openapitools.client.model.Problem;
 import org.openapitools.client.model.Sample;
@@ -29,6 +31,8 @@ public final class WalletCaller implements BiFunction<String, String, List<Strin
             List<WalletsRow> rows = api.everyone(new EveryoneRequest().limit(9), null, null, null).getResult().getRows();
             EchoRequest echo = new EchoRequest().owner("ann").sample(Sample.fromJson(sample));
             Sample echoed = api.echo(echo, null, null, null).getResult();
+            DepositsEvent event = api.receiveDeposits(null).getEvents().get(0);
+            api.acknowledgeDeposits(new OutboxReceipts().addReceiptsItem(event.getReceipt()));
             String code = "accepted";
             try {
                 api.pay(new PayRequest().from("cat").to("ann").cents("1"), null, null);
@@ -42,7 +46,8 @@ public final class WalletCaller implements BiFunction<String, String, List<Strin
                     rows.get(1).getOwner(),
                     api.total(null, null, null).getResult(),
                     code,
-                    echoed.toJson());
+                    echoed.toJson(),
+                    event.getValue().getCents() + " " + api.receiveDeposits(0).getEvents());
         } catch (ApiException | java.io.IOException e) {
             throw new IllegalStateException(e);
         }

@@ -137,6 +137,7 @@ class ServiceClientTest {
                                 .newInstance())
                         .apply(api.origin(), sample);
 
+                assertThat(seen.get(7)).isEqualTo("9007199254740993 []");
                 assertThat(seen.subList(0, 6))
                         .containsExactly(
                                 "9007199254740993", "9007199254740991", "null", "bob", "9007199254740993", "no-funds");

@@ -240,6 +240,8 @@ class TableCallsTest {
         api.post(deposits + "acknowledge", "{'receipts':['" + batch.at("/events/0/id") + "']}")
                 .expect(400, "is not a receipt");
         api.post(deposits + "acknowledge", "{'receipt':'a'}").expect(400, "unknown field");
+        api.post(deposits + "acknowledge", "{}").expect(400, "'receipts' is missing");
+        api.post(deposits + "acknowledge", "{'receipts':[null]}").expect(400, "wrong type");
         api.post(deposits + "receive", "{'limit':1}").expect(400, "no body");
         api.post(deposits + "receive?waitMillis=5001", "").expect(400, "from 0 to 5000");
         api.post(shard + "outboxes/deposit/receive", "").expect(404, "no outbox");

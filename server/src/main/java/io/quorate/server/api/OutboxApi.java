@@ -1,6 +1,8 @@
 package io.quorate.server.api;
 
 import com.fasterxml.jackson.annotation.JsonRawValue;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
@@ -42,7 +44,11 @@ final class OutboxApi {
 
     record Batch(List<Event> events) {}
 
-    record Acknowledgement(List<String> receipts) {}
+    /** Go writes an empty list as null. A record could not tell that from a missing field. */
+    private static final class Acknowledgement {
+        @JsonSetter(nulls = Nulls.AS_EMPTY, contentNulls = Nulls.FAIL)
+        List<String> receipts;
+    }
 
     private record Consumer(String caller, ShardId source, String outbox) {}
 
@@ -118,10 +124,10 @@ final class OutboxApi {
             DataOptions.requireUnconditional(call);
             outbox = outbox(call);
             Acknowledgement body = ApiJson.readData(call, Acknowledgement.class);
-            if (body == null) {
-                throw HttpProblem.invalid("the body must be one JSON object");
+            if (body == null || body.receipts == null) {
+                throw HttpProblem.invalid("'receipts' is missing");
             }
-            receipts = body.receipts() == null ? List.of() : body.receipts(); // Go writes an empty list as null.
+            receipts = body.receipts;
         }
 
         CompletableFuture<HttpReply> run(
