@@ -76,7 +76,8 @@ class PlantedFailoverBugsTest {
 
     @Test
     void aReplicaThatIgnoresItsSuccessorIsCaught() throws Exception {
-        Patch bug = inStateMachine("client", "authority.Ruling", "2 * former > replica.voters().size()", "false");
+        Patch bug =
+                inStateMachine("client", "client.authority.Ruling", "2 * former > replica.voters().size()", "false");
 
         assertThat(SLEEPER.failureOf("anImageServesNeitherMovedNorRecreatedShards", bug, directory))
                 .contains("writes through the old seed");

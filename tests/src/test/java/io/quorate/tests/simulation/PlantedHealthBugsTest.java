@@ -19,7 +19,8 @@ class PlantedHealthBugsTest {
                 # aVacancyOutlastsOtherChangesOfTheRecordAndEndsWithAnyNewVoter
             cluster.controller.RosterOperations # orElse(wiped) # orElse(false) # cluster.controller.RosterLossesTest \
                 # aCallerOfAnEarlierReleaseCausesAFindingOnlyWhereTheDiskIsGone
-            stripe.ChunkHealth # && removed.test(node) # && false # stripe.ChunkHealthTest # aRemovedNodeCannotReturnWithItsChunks
+            node.stripe.ChunkHealth # && removed.test(node) # && false # node.stripe.ChunkHealthTest \
+                # aRemovedNodeCannotReturnWithItsChunks
             node.ops.ReceiverHealth # now.problem().isPresent() # now.failures() > 0 # node.ops.ReceiverHealthTest \
                 # aReceiverThatHasNotAnsweredThisLeaderDoesNotCountAlthoughNothingHasFailed
             node.watch.NoteOutbox # file.write(now); # file.write(List.of()); # node.watch.NoteOutboxTest \

@@ -20,18 +20,18 @@ class PlantedSiteBugsTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '#', textBlock = """
-            statemachine.lineage.core.PrimaryFacts # new Fact.StripedFiles(hasFiles) # new Fact.StripedFiles(false) # NO_SILENT_LOSS
-            statemachine.lineage.core.FamilyMember # family.isDetached(side()) ? next.withCopy(promoted) # false ? next.withCopy(promoted) # ONE_WRITABLE_SIDE
-            statemachine.lineage.core.FamilyMember # withPresence(withRecovery(family, nowMillis), # withPresence(family, # ONE_WRITABLE_SIDE
-            statemachine.lineage.core.Neighbors # .or(this::inheritedFence) # .or(Optional::empty) # ONE_WRITABLE_SIDE
-            statemachine.lineage.core.Claims # return split.promotion().map(history -> new Claim(stored, history, stored.stamp())); # return Optional.of(new Claim(stored, stored.history(), 1L << 52)); # ONE_WRITABLE_SIDE
-            statemachine.lineage.core.Neighbors # return SideState.UNLEASED; # ; # ONE_WRITABLE_SIDE
-            statemachine.lineage.core.SideState # BYPASSED(Right.NONE # BYPASSED(Right.PROMOTE_ITSELF # ONE_WRITABLE_SIDE
-            statemachine.lineage.core.LocalLog # answer.namesake() # false # HEALTHY_MEANS_HEALTHY
-            statemachine.lineage.FamilyFindings # declared.unfedStandbys(receivers).stream() # Stream.<Link>empty() # HEALTHY_MEANS_HEALTHY
-            statemachine.lineage.core.Claims # .or(() -> winnerWithinHalf(claims)) # .or(Optional::empty) # ONE_WRITABLE_SIDE
-            failover.rejoin.RemovalGate # former.banPromotion(); # ; # LAST_COPY_IS_KEPT
-            failover.rejoin.RemovalGate # if (answer.get().proven()) # if (true) # LAST_COPY_IS_KEPT
+            statemachine.node.lineage.core.PrimaryFacts # new Fact.StripedFiles(hasFiles) # new Fact.StripedFiles(false) # NO_SILENT_LOSS
+            statemachine.node.lineage.core.FamilyMember # family.isDetached(side()) ? next.withCopy(promoted) # false ? next.withCopy(promoted) # ONE_WRITABLE_SIDE
+            statemachine.node.lineage.core.FamilyMember # withPresence(withRecovery(family, nowMillis), # withPresence(family, # ONE_WRITABLE_SIDE
+            statemachine.node.lineage.core.Neighbors # .or(this::inheritedFence) # .or(Optional::empty) # ONE_WRITABLE_SIDE
+            statemachine.node.lineage.core.Claims # return split.promotion().map(history -> new Claim(stored, history, stored.stamp())); # return Optional.of(new Claim(stored, stored.history(), 1L << 52)); # ONE_WRITABLE_SIDE
+            statemachine.node.lineage.core.Neighbors # return SideState.UNLEASED; # ; # ONE_WRITABLE_SIDE
+            statemachine.node.lineage.core.SideState # BYPASSED(Right.NONE # BYPASSED(Right.PROMOTE_ITSELF # ONE_WRITABLE_SIDE
+            statemachine.node.lineage.core.LocalLog # answer.namesake() # false # HEALTHY_MEANS_HEALTHY
+            statemachine.node.lineage.FamilyFindings # declared.unfedStandbys(receivers).stream() # Stream.<Link>empty() # HEALTHY_MEANS_HEALTHY
+            statemachine.node.lineage.core.Claims # .or(() -> winnerWithinHalf(claims)) # .or(Optional::empty) # ONE_WRITABLE_SIDE
+            failover.operations.rejoin.RemovalGate # former.banPromotion(); # ; # LAST_COPY_IS_KEPT
+            failover.operations.rejoin.RemovalGate # if (answer.proven()) # if (true) # LAST_COPY_IS_KEPT
             statemachine.node.ops.StandbyLapses # promotion.stream()) # Stream.<NextAction>empty()) # THERE_IS_A_WAY_ON
             """)
     void aBugIsCaught(String className, String before, String after, String rule) throws Exception {
