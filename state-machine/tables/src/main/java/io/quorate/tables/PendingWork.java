@@ -1,7 +1,6 @@
 package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.app.TimerScan;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.keys.Span;
 import io.quorate.tables.messages.MessageRequests;
@@ -10,6 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Finds the events, messages and timers that still need something which an upgrade would drop. The leader asks before it logs the upgrade, so
@@ -43,7 +44,8 @@ final class PendingWork {
     private PendingWork() {}
 
     /** Returns a sentence for each part and kind of work. It reads nothing unless the upgrade drops something. */
-    static List<String> objections(Declarations declared, int from, int to, StateView view, TimerScan timers) {
+    static List<String> objections(
+            Declarations declared, int from, int to, StateView view, Consumer<BiConsumer<Bytes, Bytes>> timers) {
         PendingWork work = new PendingWork();
         PartChanges changes = declared.changes();
         changes.drops().forEach((part, version) -> {
@@ -67,7 +69,7 @@ final class PendingWork {
                     refused -> work.countRequest(refused, Kind.REFUSED));
         }
         if (!work.commands.isEmpty() || !work.tables.isEmpty()) {
-            timers.forEach(work::countTimer);
+            timers.accept(work::countTimer);
         }
         return work.counts.entrySet().stream()
                 .map(it -> it.getKey().part + ", which still has " + it.getKey().kind.text + " (" + it.getValue()

@@ -8,7 +8,6 @@ import io.quorate.statemachine.app.RequestObserver;
 import io.quorate.statemachine.app.RequestObserver.Source;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.app.TimerScan;
 import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.calls.PendingMessages;
@@ -41,6 +40,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -315,7 +315,8 @@ public class TableApplication implements Application, Inspectable, MessageSender
 
     @Internal
     @Override
-    public final List<String> upgradeObjections(int from, int to, StateView view, TimerScan timers) {
+    public final List<String> upgradeObjections(
+            int from, int to, StateView view, Consumer<BiConsumer<Bytes, Bytes>> timers) {
         return PendingWork.objections(schema.declared(), from, to, view, timers);
     }
 

@@ -4,6 +4,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 
@@ -83,8 +84,13 @@ public interface Inspectable {
         return Optional.empty();
     }
 
-    /** Says why a shard must not go from one apply version to a later one yet, in a sentence for each cause. The leader asks before it logs that. */
-    default List<String> upgradeObjections(int from, int to, StateView view, TimerScan timers) {
+    /**
+     * Says why a shard must not go from one apply version to a later one yet, in a sentence for each cause. The leader asks before it logs that.
+     *
+     * @param timers passes the id and the command of each pending timer to its argument
+     */
+    default List<String> upgradeObjections(
+            int from, int to, StateView view, Consumer<BiConsumer<Bytes, Bytes>> timers) {
         return List.of();
     }
 
