@@ -238,6 +238,12 @@ class RenameAndDropTest {
         assertThat(rows().get("offers", List.of("ann")))
                 .isEqualTo(rows().get("items", List.of("ann")))
                 .contains("{\"seller\":\"ann\",\"price\":5}");
+        for (String names : List.of("owner cents", "seller price")) {
+            String[] fields = names.split(" ");
+            byte[] bad = "{\"%s\":\"cat\",\"%s\":\"x\"}".formatted(fields[0], fields[1]).getBytes(StandardCharsets.UTF_8);
+            assertThatThrownBy(() -> rows().importLines("offers", new ByteArrayInputStream(bad), count -> {}))
+                    .hasMessageStartingWith("line 1: field " + fields[1] + ": expected");
+        }
         rows().editor("offers").update("{\"seller\":\"bob\",\"price\":6}", "{\"price\":7}");
         assertThat(rows().scan(
                                 new Selection("items", Optional.of("by-price"), List.of("7"), Map.of("seller", "bob")),

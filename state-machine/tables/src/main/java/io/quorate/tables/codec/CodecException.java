@@ -26,6 +26,11 @@ public final class CodecException extends IllegalArgumentException {
         return new CodecException(field.isEmpty() ? name : name + "." + field, reason, getCause());
     }
 
+    /** Whether the failure lies within a known field, and not in the record as a whole. */
+    public boolean isInField() {
+        return !field.isEmpty();
+    }
+
     /** The start of a text from the input, in quotes and in printable ASCII, for a message. */
     public static String quote(String text) {
         StringBuilder quoted = new StringBuilder("\"");

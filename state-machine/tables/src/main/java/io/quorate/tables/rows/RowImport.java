@@ -118,7 +118,7 @@ final class RowImport {
             try {
                 return JsonToTuple.row((Shape.RecordOf) firstNames, text);
             } catch (CodecException withFirstNames) {
-                throw withPresentNames;
+                throw withFirstNames.isInField() && !withPresentNames.isInField() ? withFirstNames : withPresentNames;
             }
         }
     }
