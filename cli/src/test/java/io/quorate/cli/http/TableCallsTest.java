@@ -325,7 +325,7 @@ class TableCallsTest {
 
         nodes.run("snapshot take people --purge");
 
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(filesWith(small)).isEmpty());
+        assertThat(filesWith(small)).isEmpty();
         assertThat(filesWith(large)).isEmpty();
         assertThat(filesWith(kept)).isNotEmpty();
         assertThat(nodes.run("kv get people cat")).isEqualTo(kept);

@@ -240,7 +240,9 @@ class RenameAndDropTest {
                 .contains("{\"seller\":\"ann\",\"price\":5}");
         for (String names : List.of("owner cents", "seller price")) {
             String[] fields = names.split(" ");
-            byte[] bad = "{\"%s\":\"cat\",\"%s\":\"x\"}".formatted(fields[0], fields[1]).getBytes(StandardCharsets.UTF_8);
+            byte[] bad = "{\"%s\":\"cat\",\"%s\":\"x\"}"
+                    .formatted(fields[0], fields[1])
+                    .getBytes(StandardCharsets.UTF_8);
             assertThatThrownBy(() -> rows().importLines("offers", new ByteArrayInputStream(bad), count -> {}))
                     .hasMessageStartingWith("line 1: field " + fields[1] + ": expected");
         }

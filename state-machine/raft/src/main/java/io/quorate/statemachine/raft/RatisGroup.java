@@ -83,6 +83,7 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
     private final InvitedFetch invited;
     private final LogRoom logRoom;
     private CompletableFuture<Void> discarding = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<Void> freed = CompletableFuture.completedFuture(null);
 
     /** The state machine of a hosted shard. */
     private final class Machine extends RatisStateMachineAdapter implements RaftContext.Source {
@@ -360,8 +361,14 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
                                 node.calls().nextCallId(),
                                 millis,
                                 1)))
-                .whenComplete((reply, failure) -> segments.ifPresent(held -> afterPurge.execute(held::free)))
+                .whenComplete((reply, failure) ->
+                        segments.ifPresent(held -> freed = CompletableFuture.runAsync(held::free, afterPurge)))
                 .thenAccept(reply -> {});
+    }
+
+    @Override
+    public CompletableFuture<Void> compactedFilesGone() {
+        return freed;
     }
 
     @Override

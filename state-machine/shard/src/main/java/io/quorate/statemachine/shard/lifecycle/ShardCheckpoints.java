@@ -76,19 +76,21 @@ final class ShardCheckpoints {
 
     /** As {@link io.quorate.statemachine.store.hosted.ManagedShard.PurgeStep#CHECK}. */
     CompletableFuture<Void> checkPurge() {
-        return CompletableFuture.runAsync(
-                () -> {
-                    Purge begun =
-                            purge.orElseThrow(() -> new IllegalStateException("the replica was reopened; try again"));
-                    if (shard.group().progress().first() <= begun.logIndex()) {
-                        throw new IllegalStateException(
-                                "the log stays for a member that is absent or lags; try again later");
-                    } else if (oldestCheckpointIndex() <= begun.storeIndex()) {
-                        throw new IllegalStateException(
-                                "an old checkpoint is still being sent or checked; try again later");
-                    }
-                },
-                lane);
+        return shard.group()
+                .compactedFilesGone()
+                .thenRunAsync(
+                        () -> {
+                            Purge begun = purge.orElseThrow(
+                                    () -> new IllegalStateException("the replica was reopened; try again"));
+                            if (shard.group().progress().first() <= begun.logIndex()) {
+                                throw new IllegalStateException(
+                                        "the log stays for a member that is absent or lags; try again later");
+                            } else if (oldestCheckpointIndex() <= begun.storeIndex()) {
+                                throw new IllegalStateException(
+                                        "an old checkpoint is still being sent or checked; try again later");
+                            }
+                        },
+                        lane);
     }
 
     private long oldestCheckpointIndex() {
