@@ -157,7 +157,9 @@ class WatchTest {
 
     @Test
     void aFullNodeRefusesANewWatchButNotOneThatItHasAdmitted() {
-        Watch<Long> sum = TableClient.of(SCHEMA, new HeldWaits()).watch(new Sum());
+        Watch<Long> sum = TableClient.of(SCHEMA, new HeldWaits())
+                .withReads(ReadConsistency.EVENTUAL, ReadPreference.NEAREST)
+                .watch(new Sum());
         sum.next();
         CompletableFuture<Long> refused = sum.nextAsync();
         answer(WaitQuery.Outcome.FULL);
@@ -225,8 +227,8 @@ class WatchTest {
         @Override
         public CompletableFuture<QueryResult> query(
                 Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
-            assertThat(consistency).isEqualTo(ReadConsistency.LINEARIZABLE);
             if (!WaitQuery.isOne(query)) {
+                assertThat(consistency).isEqualTo(ReadConsistency.LINEARIZABLE);
                 return CompletableFuture.completedFuture(new QueryResult(Lsn.ZERO, driver.query(query)));
             }
             firsts.add(WaitQuery.decode(query).first());

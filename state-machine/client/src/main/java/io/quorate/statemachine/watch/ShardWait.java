@@ -13,13 +13,19 @@ record ShardWait(ShardClient shard, ReadPreference preference, Bytes query, Byte
     /** A replica holds a wait for up to half of this. */
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
+    /**
+     * A replica that lags still sees each write later, so a wait needs no round of consensus of its own. The bound keeps it away from a
+     * replica that is cut off, and from a shard that was split.
+     */
+    private static final ReadConsistency RECENT = new ReadConsistency.BoundedStaleness(Duration.ofSeconds(1));
+
     boolean isSameAs(ShardWait other) {
         return digest.equals(other.digest) && query.equals(other.query);
     }
 
     CompletableFuture<WaitQuery.Outcome> send(boolean first) {
         return CompletableFuture.completedFuture(new WaitQuery(query, digest, first).encode())
-                .thenCompose(wait -> shard.query(wait, ReadConsistency.LINEARIZABLE, preference, TIMEOUT))
+                .thenCompose(wait -> shard.query(wait, RECENT, preference, TIMEOUT))
                 .thenApply(answer -> WaitQuery.Outcome.decode(answer.value()));
     }
 }
