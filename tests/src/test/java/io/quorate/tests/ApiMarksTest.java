@@ -135,6 +135,7 @@ class ApiMarksTest {
                         "MessageSender",
                         "NamedRequests",
                         "Permission",
+                        "QueryWatch",
                         "RequestObserver");
     }
 

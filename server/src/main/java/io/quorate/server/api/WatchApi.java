@@ -9,7 +9,7 @@ import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.client.concurrent.Completions;
-import io.quorate.statemachine.watch.QueryWatch;
+import io.quorate.statemachine.client.watch.QueryWatch;
 import io.quorate.tables.calls.CallException;
 import io.quorate.tables.calls.JsonCall;
 import io.quorate.tables.calls.TableService;

@@ -1,7 +1,6 @@
 package io.quorate.tables;
 
-import io.quorate.statemachine.client.concurrent.Completions;
-import io.quorate.statemachine.watch.QueryWatch;
+import io.quorate.statemachine.client.watch.QueryWatch;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -60,7 +59,7 @@ public final class Watch<R> implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new ReadUnavailableException(RejectReason.UNAVAILABLE, "the caller was interrupted while it waited");
         } catch (ExecutionException failure) {
-            throw Completions.cause(failure) instanceof RuntimeException cause
+            throw failure.getCause() instanceof RuntimeException cause
                     ? cause
                     : new IllegalStateException("the watch has failed", failure);
         }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.client.watch.QueryWatch;
 import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.client.wire.WaitQuery;
 import io.quorate.statemachine.host.QueryResult;
-import io.quorate.statemachine.watch.QueryWatch;
 import io.quorate.tables.Refusal;
 import io.quorate.tables.Request;
 import io.quorate.tables.Schema;

@@ -6,7 +6,7 @@ import io.quorate.cli.command.support.ErrorReport;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
 import io.quorate.statemachine.client.concurrent.Completions;
-import io.quorate.statemachine.watch.QueryWatch;
+import io.quorate.statemachine.client.watch.QueryWatch;
 import io.quorate.tables.calls.CallException;
 import io.quorate.tables.calls.TableService;
 import java.util.Map;

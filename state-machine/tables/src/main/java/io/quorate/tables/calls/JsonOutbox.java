@@ -2,8 +2,8 @@ package io.quorate.tables.calls;
 
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.client.watch.QueryWatch;
 import io.quorate.statemachine.host.QueryResult;
-import io.quorate.statemachine.watch.QueryWatch;
 import io.quorate.tables.calls.CallException.Reason;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Shape;

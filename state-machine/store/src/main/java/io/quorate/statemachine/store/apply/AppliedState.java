@@ -414,7 +414,7 @@ public final class AppliedState {
             reader.useOutcomes(replica.recentOutcomes());
             reader.useNumbering(replica::numbering);
             replica.reportTo(feed::record);
-            replica.reportWritesTo(watchers);
+            replica.reportWritesTo(watchers::written);
             replica.reportFailuresTo(handlerFailures::ofHandler);
             replica.reportInheritedTo(feed::passOver);
             feed.jumpedTo(replica.position().lsn());

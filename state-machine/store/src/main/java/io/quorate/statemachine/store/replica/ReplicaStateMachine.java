@@ -14,7 +14,6 @@ import io.quorate.statemachine.store.replica.outcome.BatchOutcome;
 import io.quorate.statemachine.store.replica.outcome.OutcomeChain;
 import io.quorate.statemachine.store.replica.outcome.OutcomeCheck;
 import io.quorate.statemachine.store.replica.outcome.OutcomeDiffersException;
-import io.quorate.statemachine.store.watch.Watchers;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.apply.RecentOutcomes;
 import io.quorate.wal.apply.SessionLimits;
@@ -48,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -87,7 +87,7 @@ public final class ReplicaStateMachine {
     private SystemState system;
     private BatchSequencer sequencer;
     private BoundedBatch bounded;
-    private Watchers watchers = new Watchers();
+    private Consumer<Optional<Set<Bytes>>> writes = keys -> {};
     private StateBatch batch;
     private BatchTransaction transaction;
     private PrefetchedView stored;
@@ -217,9 +217,9 @@ public final class ReplicaStateMachine {
         results = observer;
     }
 
-    /** Sets who hears of each batch that the store has taken. */
-    public void reportWritesTo(Watchers ofReplica) {
-        watchers = ofReplica;
+    /** Sets who gets the {@link BoundedBatch#changedKeys} of each batch that the store has taken. */
+    public void reportWritesTo(Consumer<Optional<Set<Bytes>>> observer) {
+        writes = observer;
     }
 
     /** Reports each bug that the application has caught. An entry that is applied again is reported again. */
@@ -715,7 +715,7 @@ public final class ReplicaStateMachine {
         chain.ifPresent(kept -> kept.drain(position.index(), batch));
         numbering = system.numbering().get();
         bounded.commit(position);
-        watchers.written(bounded.changedKeys());
+        writes.accept(bounded.changedKeys());
         recentOutcomes.appliedUpTo(position.lsn());
         journal.committed(List.copyOf(journaled), position.lsn(), system.need());
         begin();

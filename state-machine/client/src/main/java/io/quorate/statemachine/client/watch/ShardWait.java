@@ -1,4 +1,4 @@
-package io.quorate.statemachine.watch;
+package io.quorate.statemachine.client.watch;
 
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
