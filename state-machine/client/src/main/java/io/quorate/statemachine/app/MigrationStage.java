@@ -1,6 +1,6 @@
 package io.quorate.statemachine.app;
 
-/** Where the migration to the apply version in force stands. The order of the first three is stored. API: internal. */
+/** Where the migration to the apply version in force stands. The order of the first three is stored. */
 public enum MigrationStage {
     RUNNING,
     /** It has ended, or the application has none. */
