@@ -106,7 +106,7 @@ final class LimitedCallers implements AutoCloseable {
 
         assertThat(send("worker", "POST", "shards/market/outboxes/payments/receive", ""))
                 .contains(customer, "receipt");
-        assertThat(send("worker", "POST", "shards/market/outboxes/payments/acknowledge", "{}"))
+        assertThat(send("worker", "POST", "shards/market/outboxes/payments/acknowledge", "{\"receipts\":[]}"))
                 .startsWith("20");
         assertThat(payer.deliver(Bazaar.PAYMENTS, event -> payer.call(new Settle(event.key()))))
                 .isEqualTo(3);

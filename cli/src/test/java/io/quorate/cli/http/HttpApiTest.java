@@ -236,6 +236,7 @@ class HttpApiTest {
             }
         }
         api.get("shards/bank/openapi.json").expect(200, "DepositRequest");
+        api.post("shards/bank/upgrade", "{'dryRun':true}").expect(200, "\"raised\":false");
         api.delete("shards/bank?confirm=true").expect(204);
     }
 
