@@ -85,7 +85,7 @@ http: 127.0.0.1:7101
 #   format: text           # or json: one object on each line
 
 # Caches and write buffers of all shards together; while the disk is behind, up to 1.7 times as much.
-# With auto, 128MiB for writes and a sixteenth of the memory outside the heap for reads.
+# With auto, 128MiB for writes, and for reads a quarter of the memory that the JVM leaves.
 # memory: auto
 
 # The heap from which the node sizes its log caches, batches and buffers. With auto, the JVM's whole heap.

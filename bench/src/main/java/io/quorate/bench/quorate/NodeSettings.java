@@ -54,6 +54,6 @@ public final class NodeSettings {
 
     /** Prints the default memory of a node in this JVM. */
     public static void main(String[] args) {
-        System.out.println(MEMORY_LABEL + RocksDbMemory.forMachine().totalBytes());
+        System.out.println(MEMORY_LABEL + RocksDbMemory.forDaemon().totalBytes());
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.cli.demo;
 
 import io.quorate.cli.local.NodeProcesses;
+import io.quorate.cli.node.StoreSettings;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.client.concurrent.DaemonThreads;
@@ -48,7 +49,8 @@ public abstract class LimitedRun<R> {
         ExecutorService worker = Executors.newSingleThreadExecutor(DaemonThreads.named("demo"));
         progress.start();
         Future<R> result = worker.submit(() -> {
-            try (NodeProcesses nodes = new NodeProcesses(processes, nodeCount, Demo.JVM_ARGS, "");
+            try (NodeProcesses nodes =
+                            new NodeProcesses(processes, nodeCount, Demo.JVM_ARGS, StoreSettings.MODEST + "\n");
                     ClusterAdmin admin = nodes.admin(3, progress.timeout(), progress::detail)) {
                 NodeModules.calls(admin).followProgress();
                 return steps(nodes, admin, kept);

@@ -3,6 +3,7 @@ package io.quorate.cli.dev;
 import io.quorate.cli.dev.BuildCheck.Service;
 import io.quorate.cli.node.ConfigFile;
 import io.quorate.cli.node.NodeDaemon;
+import io.quorate.cli.node.StoreSettings;
 import io.quorate.server.ui.TopologyPage;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -216,6 +217,7 @@ public final class DevNode implements Closeable {
                         "node: n1",
                         "listen: " + address,
                         "http: " + http,
+                        StoreSettings.MODEST,
                         "dataDirectory: " + data().getFileName(),
                         "applications: [" + build.getFileName() + "]"));
         daemon = Optional.of(NodeDaemon.start(ConfigFile.read(file), ApplicationCatalog.builtIn()));

@@ -1,5 +1,6 @@
 package io.quorate.cli.local;
 
+import io.quorate.cli.node.StoreSettings;
 import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.TrialJvm;
@@ -52,7 +53,8 @@ public final class DevCluster {
     public DevCluster(ProcessCluster processes, DevPorts ports) {
         this.ports = ports;
         this.processes = processes;
-        this.nodes = new NodeProcesses(processes, ports.listen(), JVM_ARGS, "", UnaryOperator.identity());
+        this.nodes = new NodeProcesses(
+                processes, ports.listen(), JVM_ARGS, StoreSettings.MODEST + "\n", UnaryOperator.identity());
     }
 
     /** Starts the nodes, forms the cluster and creates the shard. */

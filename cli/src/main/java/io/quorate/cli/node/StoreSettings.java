@@ -24,6 +24,9 @@ public record StoreSettings(
         Optional<Integer> backgroundThreads,
         Optional<Boolean> directIo,
         RowCaching rowCache) {
+    /** The line of a configuration file for a node that shares a developer's machine. */
+    public static final String MODEST = "memory: 512MiB";
+
     static final String AUTO = "auto";
 
     private static final String VERIFY = "verify";
@@ -79,7 +82,7 @@ public record StoreSettings(
 
     /** Returns the budget on this machine. Four sevenths of an explicit size go to writes. */
     RocksDbMemory budget(Preset preset) {
-        RocksDbMemory machine = RocksDbMemory.forMachine();
+        RocksDbMemory machine = RocksDbMemory.forDaemon();
         long writes = memoryBytes.map(bytes -> bytes / 7 * 4).orElse(machine.writeBuffersBytes());
         return new RocksDbMemory(
                 memoryBytes.orElse(machine.totalBytes()),

@@ -206,6 +206,16 @@ class LargeStateTest {
     }
 
     @Test
+    void aDaemonTakesAQuarterOfWhatItsJvmLeavesAndNoLessThanAnEmbeddedNode() {
+        assertThat(RocksDbMemory.forDaemon(24L << 30, 1L << 30, 2).totalBytes() >> 20)
+                .isEqualTo(128 + 5504);
+        assertThat(RocksDbMemory.forDaemon(4L << 30, 1L << 30, 2).totalBytes() >> 20)
+                .isEqualTo(128 + 384);
+        assertThat(RocksDbMemory.forDaemon(24L << 30, 16L << 30, 2)).isEqualTo(RocksDbMemory.forMachine(8L << 30, 2));
+        assertThat(RocksDbMemory.forDaemon(1L << 30, 512L << 20, 1)).isEqualTo(RocksDbMemory.lan());
+    }
+
+    @Test
     void theDefaultsGrowWithTheMachineAndNeverFallBelowThePreset() {
         assertThat(RocksDbMemory.forMachine(-1, 1)).isEqualTo(RocksDbMemory.lan());
         assertThat(RocksDbMemory.forMachine(16L << 30, 8))
