@@ -52,6 +52,17 @@ class PlantedRowCacheBugsTest {
         assertThat(failureOf("PointReadsTest", method, type, before, after)).contains("Assertion");
     }
 
+    @ParameterizedTest(name = "{1}")
+    @CsvSource(delimiter = '#', textBlock = """
+            StoreDatabase # answers.afterWrite(changes.changes(Keyspace.SYSTEM)); # ;
+            AnswerFilter # unscanned = rest; # unscanned = Optional.empty();
+            """)
+    void aFilterThatMissesAnIdempotencyKeyIsCaught(String type, String before, String after)
+            throws IOException, InterruptedException {
+        String method = "noStoredKeyIsMissedWhileTheFilterIsBuiltGrowsAndIsBuiltAgain";
+        assertThat(failureOf("AnswerFilterTest", method, type, before, after)).contains("Assertion");
+    }
+
     private String failureOf(String test, String method, String type, String before, String after)
             throws IOException, InterruptedException {
         Patch bug = Patch.ofMain(MODULE, PACKAGE + type, before, after);

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.rocksdb;
 
+import io.quorate.statemachine.store.AnswerKeys;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.wal.log.Bytes;
 import java.util.IdentityHashMap;
@@ -18,6 +19,7 @@ final class CommittedReads {
     private final RocksDB db;
     private final ReadOptions latest;
     private final PointReads points;
+    private final AnswerFilter answers;
 
     /** The number of users of each snapshot that may have several, or that {@link #close} must release. */
     private final Map<Snapshot, Integer> users = new IdentityHashMap<>();
@@ -30,7 +32,8 @@ final class CommittedReads {
     /** The cursor of the last scan. The next one takes it, unless a write comes first. */
     private Optional<ScanCursor> spare = Optional.empty();
 
-    CommittedReads(RocksDB db, ReadOptions latest, PointReads points) {
+    CommittedReads(RocksDB db, ReadOptions latest, PointReads points, AnswerFilter answers) {
+        this.answers = answers;
         this.db = db;
         this.latest = latest;
         this.points = points;
@@ -39,7 +42,9 @@ final class CommittedReads {
     Optional<Bytes> get(Keyspace keyspace, Bytes key) throws RocksDBException {
         long before = changes;
         if (before % 2 == 0) {
-            Optional<Bytes> value = points.get(keyspace, key, latest, points.latestSequence());
+            boolean missing = keyspace == Keyspace.SYSTEM && AnswerKeys.includes(key) && answers.lacks(key);
+            Optional<Bytes> value =
+                    missing ? Optional.empty() : points.get(keyspace, key, latest, points.latestSequence());
             if (changes == before) {
                 return value;
             }

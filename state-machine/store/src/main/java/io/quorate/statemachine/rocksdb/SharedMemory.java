@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.Semaphore;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
@@ -74,6 +75,7 @@ final class SharedMemory implements AutoCloseable {
     private final BlockCache blocks;
     private final ShapeRoom shapeRoom = new ShapeRoom();
     private final Optional<RowCache> rows;
+    private final Semaphore filterBytes;
     private final BatchHeap batchHeap;
     /** Holds nothing: what memtables take is charged to it. */
     private final Cache memtables;
@@ -105,6 +107,7 @@ final class SharedMemory implements AutoCloseable {
             long rowBytes) {
         NativeLibrary.load();
         this.batchHeap = batchHeap;
+        this.filterBytes = new Semaphore((int) Math.min(Integer.MAX_VALUE, memory.totalBytes() / 16));
         this.io = io;
         this.memory = memory;
         this.pace = new CompactionPace();
@@ -152,6 +155,11 @@ final class SharedMemory implements AutoCloseable {
     /** Returns true if a block that was read for one row is hardly worth caching: the row cache has the row, and the page cache the block. */
     boolean prefersRows() {
         return rows.isPresent() && !directTables;
+    }
+
+    /** Returns what is left for each further {@link AnswerFilter}. */
+    Semaphore filterBytes() {
+        return filterBytes;
     }
 
     BatchHeap batchHeap() {

@@ -12,7 +12,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.ToLongFunction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
@@ -44,6 +43,7 @@ final class StoreDatabase implements AutoCloseable {
     private final BlobFiles blobs;
     private final ReadMix readMix = new ReadMix();
     private final PointReads points;
+    private final AnswerFilter answers;
     private final CommittedReads committed;
     private final Map<Keyspace, TombstoneRuns> tombstones = new EnumMap<>(Keyspace.class);
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
@@ -55,12 +55,13 @@ final class StoreDatabase implements AutoCloseable {
     private final FlushOptions flushNow =
             new FlushOptions().setWaitForFlush(true).setAllowWriteStall(false);
 
-    private StoreDatabase(Options options, RocksDB db, Optional<RowCache> rows) {
+    private StoreDatabase(Options options, RocksDB db, SharedMemory shared) {
         this.options = options;
         this.db = db;
         this.blobs = new BlobFiles(db);
-        this.points = new PointReads(db, rows, readMix);
-        this.committed = new CommittedReads(db, latest, points);
+        this.points = new PointReads(db, shared.rows(), readMix);
+        this.answers = new AnswerFilter(db, shared.filterBytes());
+        this.committed = new CommittedReads(db, latest, points, answers);
         for (Keyspace keyspace : Keyspace.values()) {
             tombstones.put(keyspace, new TombstoneRuns(db.getLatestSequenceNumber()));
         }
@@ -89,7 +90,7 @@ final class StoreDatabase implements AutoCloseable {
             throws RocksDBException {
         Options options = toLoad ? shared.optionsToLoad(direct) : shared.options(direct);
         try {
-            return new StoreDatabase(options, RocksDB.open(options, directory.toString()), shared.rows());
+            return new StoreDatabase(options, RocksDB.open(options, directory.toString()), shared);
         } catch (RocksDBException | RuntimeException e) {
             options.close();
             throw e;
@@ -100,7 +101,7 @@ final class StoreDatabase implements AutoCloseable {
     static StoreDatabase openReadOnly(SharedMemory shared, Path directory) throws RocksDBException {
         Options options = shared.options(false);
         try {
-            return new StoreDatabase(options, RocksDB.openReadOnly(options, directory.toString()), shared.rows());
+            return new StoreDatabase(options, RocksDB.openReadOnly(options, directory.toString()), shared);
         } catch (RocksDBException | RuntimeException e) {
             options.close();
             throw e;
@@ -250,6 +251,7 @@ final class StoreDatabase implements AutoCloseable {
             write(serializedBatch, stalls);
             written = true;
         } finally {
+            answers.afterWrite(changes.changes(Keyspace.SYSTEM));
             if (!written) {
                 points.afterFailedWrite();
             }
@@ -359,6 +361,7 @@ final class StoreDatabase implements AutoCloseable {
     @Override
     public void close() {
         committed.close();
+        answers.close();
         points.close();
         db.close();
         flushNow.close();

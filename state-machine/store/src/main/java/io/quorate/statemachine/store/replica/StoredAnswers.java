@@ -1,5 +1,6 @@
 package io.quorate.statemachine.store.replica;
 
+import io.quorate.statemachine.store.AnswerKeys;
 import io.quorate.statemachine.store.BatchTransaction;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
@@ -20,8 +21,10 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.VersionSupport;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.function.IntSupplier;
 
 /**
@@ -70,8 +73,11 @@ final class StoredAnswers {
     /** Bounds the work of one entry after an idle day. */
     private static final int EXPIRED_PER_ENTRY = 2;
 
+    /** So many of the oldest answers are read in one scan. */
+    private static final int READ_AHEAD = 128;
+
     private static final Bytes COUNTS = Bytes.utf8("answers1");
-    private static final Bytes BY_KEY = Bytes.utf8("answers1/k");
+
     private static final Bytes BY_SERIAL = Bytes.utf8("answers1/s");
 
     /** @param value the result, or its digest if it is stored apart */
@@ -102,6 +108,16 @@ final class StoredAnswers {
                     in.rest());
         }
     }
+
+    /** What is needed to drop an answer. */
+    private record Stored(long timeMillis, Bytes key, long bytes) {
+        Stored(Answer answer) {
+            this(answer.timeMillis(), Bytes.wrap(answer.key().toArray()), answer.bytes());
+        }
+    }
+
+    /** Invariant: these are the answers from the oldest on, without a gap. */
+    private final Queue<Stored> nextToDrop = new ArrayDeque<>(0);
 
     private final StateStore store;
     private final long maxBytes;
@@ -257,7 +273,7 @@ final class StoredAnswers {
         long now = entry.timestampMillis();
         makeRoom(now);
         for (int i = 0; i < EXPIRED_PER_ENTRY; i++) {
-            dropOldest(now - LONGEST_MILLIS);
+            dropOldest(now, LONGEST_MILLIS);
             results.dropOldest(now - LONGEST_MILLIS);
         }
         Optional<Bytes> key = entry.record().keyDigest();
@@ -277,7 +293,7 @@ final class StoredAnswers {
                     apart ? results.add(result.value(), now) : result.value());
             batch.put(
                     Keyspace.SYSTEM,
-                    byKey(key.get()),
+                    AnswerKeys.of(key.get()),
                     new Encoder(Long.BYTES).u64(next).toBytes());
             batch.put(Keyspace.SYSTEM, bySerial(next++), answer.encode());
             bytes += answer.bytes();
@@ -287,25 +303,28 @@ final class StoredAnswers {
 
     private boolean makeRoom(long nowMillis) {
         while (bytes >= maxBytes) {
-            if (!dropOldest(nowMillis - SHORTEST_MILLIS)) {
+            if (!dropOldest(nowMillis, SHORTEST_MILLIS)) {
                 return false;
             }
         }
         return true;
     }
 
-    /** Drops the oldest answer unless it was given after a time. */
-    private boolean dropOldest(long upToMillis) {
+    /** Drops the oldest answer unless it is younger than an age. */
+    private boolean dropOldest(long nowMillis, long ageMillis) {
+        long upToMillis = nowMillis - ageMillis;
         if (oldest == next || oldestMillis > upToMillis) {
             return false;
         }
-        Answer answer = answer(oldest);
+        Stored answer = oldestAnswer();
         oldestMillis = answer.timeMillis();
         if (oldestMillis > upToMillis) {
             return false;
         }
-        if (serialOf(answer.key()).equals(Optional.of(oldest))) { // An expired key may be in use again.
-            batch.delete(Keyspace.SYSTEM, byKey(answer.key()));
+        nextToDrop.remove();
+        // Only an expired key may be in use again.
+        if (nowMillis - oldestMillis < LONGEST_MILLIS || serialOf(answer.key()).equals(Optional.of(oldest))) {
+            batch.delete(Keyspace.SYSTEM, AnswerKeys.of(answer.key()));
         }
         batch.delete(Keyspace.SYSTEM, bySerial(oldest++));
         bytes -= answer.bytes();
@@ -313,8 +332,23 @@ final class StoredAnswers {
         return true;
     }
 
+    private Stored oldestAnswer() {
+        if (nextToDrop.isEmpty()) {
+            store.view(Keyspace.SYSTEM)
+                    .scan(
+                            bySerial(oldest),
+                            Optional.of(bySerial(oldest + READ_AHEAD)),
+                            (key, row) -> key.equals(bySerial(oldest + nextToDrop.size()))
+                                    && nextToDrop.add(new Stored(Answer.decode(row))));
+        }
+        if (nextToDrop.isEmpty()) { // Only the batch has it.
+            nextToDrop.add(new Stored(answer(oldest)));
+        }
+        return nextToDrop.element();
+    }
+
     private Optional<Long> serialOf(Bytes key) {
-        return row(byKey(key)).map(serial -> serial.longAt(0));
+        return row(AnswerKeys.of(key)).map(serial -> serial.longAt(0));
     }
 
     private Answer answer(long serial) {
@@ -325,10 +359,6 @@ final class StoredAnswers {
 
     private Optional<Bytes> row(Bytes key) {
         return new BatchTransaction(store.view(Keyspace.SYSTEM), batch, Keyspace.SYSTEM).get(key);
-    }
-
-    private static Bytes byKey(Bytes key) {
-        return new Encoder(BY_KEY.length() + key.length()).raw(BY_KEY).raw(key).toBytes();
     }
 
     private static Bytes bySerial(long serial) {
