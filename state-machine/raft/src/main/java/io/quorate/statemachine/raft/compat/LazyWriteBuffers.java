@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.netty.util.internal.PlatformDependent;
 import org.slf4j.Logger;
@@ -60,11 +61,18 @@ public final class LazyWriteBuffers implements Closeable {
             return;
         }
         BUFFER.set(worker, lazy);
-        Object stream = STREAM.get(worker);
-        if (stream != null) {
-            CHANNEL_BUFFER.set(CHANNEL.get(stream), lazy);
-        }
+        writerOf(division).ifPresent(writer -> CHANNEL_BUFFER.set(writer, lazy));
         PlatformDependent.freeDirectBuffer(own);
+    }
+
+    /** Returns the buffered channel of the open segment, if there is one and this Ratis shows it. */
+    static Optional<Object> writerOf(RaftServer.Division division) {
+        if (!LogCacheEviction.reaches(division)
+                || STREAM.missing().or(CHANNEL::missing).isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(STREAM.get(LogCacheEviction.workerOf(division)))
+                .map(CHANNEL::get);
     }
 
     synchronized ByteBuffer map(int bytes) throws IOException {

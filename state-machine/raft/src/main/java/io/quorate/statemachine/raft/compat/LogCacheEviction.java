@@ -41,8 +41,7 @@ public final class LogCacheEviction {
      * after which Ratis would open the log itself. It only warns if an application's own server runs a Ratis without these members.
      */
     public static void openLog(RaftServer.Division division) {
-        if (!STATE.belongsTo(division)
-                || REQUIRED.stream().anyMatch(member -> member.missing().isPresent())) {
+        if (!reaches(division)) {
             log.warn("this version of Ratis may keep all replayed entries on the heap");
             return;
         }
@@ -53,6 +52,11 @@ public final class LogCacheEviction {
         RaftLogIndex evictable = (RaftLogIndex) EVICTABLE.get(WORKER.get(raftLog));
         evictable.updateToMax((long) LAST_CLOSED.invoke(cache), change -> {});
         makeUpMissedEvictions(cache);
+    }
+
+    static boolean reaches(RaftServer.Division division) {
+        return STATE.belongsTo(division)
+                && REQUIRED.stream().allMatch(member -> member.missing().isEmpty());
     }
 
     /** Returns the log's writer, and opens the log if that has not happened yet. */

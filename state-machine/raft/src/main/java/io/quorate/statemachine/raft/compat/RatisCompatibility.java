@@ -39,6 +39,7 @@ public final class RatisCompatibility {
                                 FollowerTransactions.REQUIRED,
                                 SharedServerPool.REQUIRED,
                                 LazyWriteBuffers.REQUIRED,
+                                SegmentChannel.REQUIRED,
                                 MembershipFailures.REQUIRED,
                                 RatisMetricTexts.REQUIRED)
                         .flatMap(List::stream));

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft.storage;
 
+import io.quorate.statemachine.raft.compat.SegmentChannel;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.raft.sync.AppliedBound;
 import io.quorate.statemachine.raft.sync.CommittedFloor;
@@ -55,7 +56,10 @@ public final class GroupDurability implements ApplyLedger {
         install.recover();
         this.group = sync.register(groupId, storage, Optional.of(install));
         this.log = new LogDirectorySync(
-                current, RaftServerConfigKeys.Log.queueElementLimit(server.getProperties()), DirectorySync.FSYNC);
+                current, RaftServerConfigKeys.Log.queueElementLimit(server.getProperties()), directory -> {
+                    DirectorySync.FSYNC.sync(directory);
+                    SegmentChannel.install(division); // The first flush of each segment comes here.
+                });
         RaftView view = new RaftView(() -> server, groupId, log::truncations);
         this.raftLog = new DivisionLog(view::open, log);
         group.watch(raftLog);
