@@ -49,14 +49,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Runs the comparisons of {@link BenchCompareCommand} and PostgreSQL, with times that fit three quarters of an hour on two cores. */
+/** Runs the comparisons of {@link BenchCompareCommand} and PostgreSQL, with times that fit an hour on two cores. */
 @Command(
         name = "figures",
         description = {
             "Measures the headline figures, and writes their table and plot.",
             "",
-            "It measures the ledger on tables, with default memory and with half of the ledger's size; then appends without a state machine,"
-                    + " one writer, linearizable reads and five kills of the leader. That takes about 45 minutes on two cores. The files"
+            "It measures the ledger on tables, with default memory, with JSON and one caller, and with half of the ledger's size; then appends without a state machine,"
+                    + " one writer, linearizable reads and five kills of the leader. That takes under an hour on two cores. The files"
                     + " are written after each part.",
             "",
             "The command fails if a system does not finish, loses an acknowledged write, reads a wrong value, or has a wrong sum."

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,10 +86,16 @@ public final class LedgerComparison {
 
     private LedgerResult finish(String startedAt, String machine) throws IOException, InterruptedException {
         List<LedgerResult.Trial> trials = new ArrayList<>();
-        inTurn(remaining(), system -> trials.addAll(running.get(system).check()));
+        Map<ComparedSystem, Map<CallerLoad, CallerLoad.Rounds>> callers = new EnumMap<>(ComparedSystem.class);
+        inTurn(remaining(), system -> {
+            Map<CallerLoad, CallerLoad.Rounds> further = running.get(system).measureCallers();
+            trials.addAll(running.get(system).check());
+            callers.put(system, further);
+        });
         trials.sort(Comparator.comparingInt(trial -> plan.distributions().indexOf(trial.distribution())));
         remaining().forEach(this::stop);
-        return new LedgerResult(startedAt, machine, plan, trials, LedgerConditions.of(plan, systems), problems);
+        return new LedgerResult(
+                startedAt, machine, plan, trials, callers, LedgerConditions.of(plan, systems), problems);
     }
 
     private List<ComparedSystem> remaining() {

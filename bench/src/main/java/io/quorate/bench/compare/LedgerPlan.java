@@ -50,6 +50,11 @@ public record LedgerPlan(
         return (memoryBytes - Math.min(stateBytes / 64, memoryBytes / 2)) / 2;
     }
 
+    /** Returns the further loads of Quorate and PostgreSQL. Only the ledger on tables with default memory has any. */
+    List<CallerLoad> callerLoads() {
+        return tables && nodeSettings.isEmpty() ? List.of(CallerLoad.values()) : List.of();
+    }
+
     List<String> nodeJvmArgs() {
         return Stream.concat(jvmArgs.stream(), quorateJvmArgs.stream()).toList();
     }

@@ -15,6 +15,7 @@ import java.util.function.ToDoubleFunction;
  * The outcome of a comparison on the ledger.
  *
  * @param trials one for each distribution and each system that finished with the right sum
+ * @param callers the further loads of those systems
  * @param problems failed transfers, and why the other systems did not finish
  */
 public record LedgerResult(
@@ -22,6 +23,7 @@ public record LedgerResult(
         String machine,
         LedgerPlan plan,
         List<Trial> trials,
+        Map<ComparedSystem, Map<CallerLoad, CallerLoad.Rounds>> callers,
         List<String> conditions,
         List<String> problems) {
     /**

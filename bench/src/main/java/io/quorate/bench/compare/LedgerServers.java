@@ -1,12 +1,14 @@
 package io.quorate.bench.compare;
 
 import io.quorate.bench.load.ErrorCount;
+import io.quorate.bench.load.LoadOperation;
 import io.quorate.bench.load.RepeatableRequests;
 import io.quorate.bench.load.SystemLoadClock;
 import io.quorate.bench.measure.CpuMeter;
 import io.quorate.bench.measure.PutLoad;
 import io.quorate.bench.peer.PeerServers;
 import io.quorate.bench.quorate.CommandShard;
+import io.quorate.bench.quorate.JsonCallers;
 import io.quorate.bench.quorate.NodeSettings;
 import io.quorate.bench.quorate.OneShardCluster;
 import io.quorate.bench.system.CommandCluster;
@@ -16,6 +18,7 @@ import io.quorate.bench.workload.KeyDistribution;
 import io.quorate.bench.workload.LedgerGenerator;
 import io.quorate.bench.workload.TableLedgerGenerator;
 import io.quorate.cli.process.ChildProcess;
+import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.app.WorkloadGenerator;
 import io.quorate.topology.Consensus;
@@ -27,9 +30,11 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
 
 /** One system's servers with a ledger. They are suspended between the steps, so their compactions neither disturb others nor get ahead. */
 final class LedgerServers implements AutoCloseable {
@@ -46,6 +51,7 @@ final class LedgerServers implements AutoCloseable {
     private final Map<KeyDistribution, LedgerRounds> rounds = new EnumMap<>(KeyDistribution.class);
     private final Map<KeyDistribution, LedgerResult.Total> totals = new EnumMap<>(KeyDistribution.class);
     private final List<ErrorCount> errors = new ArrayList<>();
+    private final List<Integer> httpPorts = FreePorts.pick(KeyValueCluster.SERVERS);
     private CompactionCycles compactions;
     private int warmLeader;
     private long filledBytes;
@@ -79,6 +85,7 @@ final class LedgerServers implements AutoCloseable {
         }
         return new CommandShard(OneShardCluster.start(
                 processes,
+                plan.callerLoads().isEmpty() ? ServerNetwork.LOOPBACK : ServerNetwork.LOOPBACK.withHttp(httpPorts),
                 plan.nodeJvmArgs(),
                 NodeSettings.lines(plan.nodeSettings()),
                 new Consensus(system.toString(), Map.of()),
@@ -158,6 +165,47 @@ final class LedgerServers implements AutoCloseable {
                 window.figures().p99Millis()));
     }
 
+    /** Measures the further loads on the same ledger, with uniform keys. They take other paths, so each has a warm-up. */
+    Map<CallerLoad, CallerLoad.Rounds> measureCallers() throws InterruptedException {
+        Map<CallerLoad, CallerLoad.Rounds> measured = new EnumMap<>(CallerLoad.class);
+        if (plan.callerLoads().isEmpty() || !(ledger instanceof TableLedgerGenerator tables)) {
+            return measured;
+        }
+        choose(KeyDistribution.UNIFORM);
+        resume();
+        try (JsonCallers http =
+                new JsonCallers(httpPorts.get(warmLeader), OneShardCluster.SHARD, CallerLoad.JSON.callers())) {
+            for (CallerLoad load : plan.callerLoads()) {
+                LoadOperation operation = load == CallerLoad.JSON
+                        ? (client, sequence) ->
+                                http.command("Transfer", tables.transferAsJson(ThreadLocalRandom.current()))
+                        : this::transfer;
+                measured.put(load, measure(load, operation));
+            }
+        }
+        suspend();
+        return measured;
+    }
+
+    private CallerLoad.Rounds measure(CallerLoad load, LoadOperation operation) throws InterruptedException {
+        load(operation, load.callers(), plan.warmupMillis(), 0);
+        Histogram latencies = new Histogram(3);
+        List<CallerLoad.Window> windows = new ArrayList<>();
+        for (int round = 0; round < plan.rounds(); round++) {
+            PutLoad.Measured window = load(operation, load.callers(), plan.windowMillis(), 0);
+            latencies.add(window.latencies());
+            windows.add(new CallerLoad.Window(
+                    window.figures().perSecond(), window.figures().p99Millis()));
+            progress.accept(CompareConditions.text(
+                    "%s: %,.0f transfers/s", load.title(), window.figures().perSecond()));
+        }
+        return CallerLoad.Rounds.of(windows, latencies);
+    }
+
+    private CompletableFuture<Void> transfer(int client, long sequence) {
+        return cluster.submit(ledger.command(ThreadLocalRandom.current()));
+    }
+
     /** Returns the result of each distribution, or throws if the ledger has lost an account or its sum has changed. */
     List<LedgerResult.Trial> check() {
         progress.accept("checking the sum");
@@ -201,11 +249,16 @@ final class LedgerServers implements AutoCloseable {
 
     /** Runs transfers for {@code millis}. If the limit is later, they go on until a compaction cycle ends. */
     private PutLoad.Measured load(long millis, long limitMillis) throws InterruptedException {
+        return load(this::transfer, LedgerPlan.OUTSTANDING, millis, limitMillis);
+    }
+
+    private PutLoad.Measured load(LoadOperation operation, int outstanding, long millis, long limitMillis)
+            throws InterruptedException {
         try (SystemLoadClock clock = new SystemLoadClock()) {
             PutLoad.Measured measured = new PutLoad(processes, clock)
                     .measure(
-                            (client, sequence) -> cluster.submit(ledger.command(ThreadLocalRandom.current())),
-                            LedgerPlan.OUTSTANDING,
+                            operation,
+                            outstanding,
                             Duration.ofMillis(Math.max(millis, limitMillis)),
                             false,
                             elapsed -> pollFiles() && elapsed.toMillis() >= millis);

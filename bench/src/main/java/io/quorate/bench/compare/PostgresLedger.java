@@ -1,5 +1,7 @@
 package io.quorate.bench.compare;
 
+import io.quorate.bench.compare.CallerLoad.Rounds;
+import io.quorate.bench.compare.CallerLoad.Window;
 import io.quorate.bench.measure.LatencySummary;
 import io.quorate.bench.peer.PostgresServers;
 import io.quorate.cli.ledger.LedgerRules;
@@ -9,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,9 +35,6 @@ public record PostgresLedger(PostgresServers servers, LedgerPlan plan, Consumer<
                 update accounts set balance = balance + sign(b - a)::int * amount where number = greatest(a, b);
             end $$""";
 
-    /** The figures of one window, or of several together. */
-    public record Window(double perSecond, double p99Millis) {}
-
     /**
      * The outcome, if the sum was right.
      *
@@ -44,8 +44,8 @@ public record PostgresLedger(PostgresServers servers, LedgerPlan plan, Consumer<
     public record Result(
             Map<Integer, Double> perSecondByClients,
             int clients,
-            List<Window> rounds,
-            Window total,
+            Rounds atBest,
+            Map<CallerLoad, Rounds> callers,
             DiskUse peakDisk,
             double checkpointSeconds,
             String checked) {}
@@ -63,19 +63,25 @@ public record PostgresLedger(PostgresServers servers, LedgerPlan plan, Consumer<
         }
         int best =
                 Collections.max(rates.entrySet(), Map.Entry.comparingByValue()).getKey();
-        Histogram latencies = new Histogram(3);
-        List<Window> rounds = new ArrayList<>();
-        for (int round = 0; round < plan.rounds(); round++) {
-            rounds.add(load(best, plan.windowMillis(), latencies));
+        Rounds rounds = rounds(best);
+        Map<CallerLoad, Rounds> callers = new EnumMap<>(CallerLoad.class);
+        for (CallerLoad load : plan.callerLoads()) {
+            callers.put(load, rounds(load.callers()));
         }
-        Window total = new Window(
-                rounds.stream().mapToDouble(Window::perSecond).average().orElseThrow(),
-                LatencySummary.of(latencies).p99Millis());
         DiskUse disk = new DiskUse(
                 DiskUse.bytesBelow(servers.primary().resolve("base")), DiskUse.bytesBelow(servers.primary()));
         long start = System.nanoTime();
         servers.sql("checkpoint");
-        return new Result(rates, best, rounds, total, disk, (System.nanoTime() - start) / 1e9, check(accounts));
+        return new Result(rates, best, rounds, callers, disk, (System.nanoTime() - start) / 1e9, check(accounts));
+    }
+
+    private Rounds rounds(int clients) throws IOException, InterruptedException {
+        Histogram latencies = new Histogram(3);
+        List<Window> rounds = new ArrayList<>();
+        for (int round = 0; round < plan.rounds(); round++) {
+            rounds.add(load(clients, plan.windowMillis(), latencies));
+        }
+        return Rounds.of(rounds, latencies);
     }
 
     private void fill(long accounts) throws IOException, InterruptedException {

@@ -112,7 +112,7 @@ final class TrialRunner {
     }
 
     private KeyValueCluster start(ProcessCluster processes) throws IOException, InterruptedException {
-        ServerNetwork plain = new ServerNetwork(plan.roundTripMillis() > 0, Optional.empty());
+        ServerNetwork plain = new ServerNetwork(plan.roundTripMillis() > 0, Optional.empty(), List.of());
         ServerNetwork network = plan.tls() ? plain.withTls(processes.directory().resolve("tls")) : plain;
         PeerServers peers = new PeerServers(processes, network, plan.peerElectionMillis());
         return switch (trial.system()) {

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /** Three nodes with one shard. */
 public final class OneShardCluster implements KeyValueCluster {
     private static final Logger log = LoggerFactory.getLogger(OneShardCluster.class);
-    private static final ShardId SHARD = new ShardId("bench");
+    public static final ShardId SHARD = new ShardId("bench");
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     /** A voter that lags by at most this many entries has caught up. The replicas are not asked at the same instant. */
     private static final long CLOSE_ENTRIES = 2_000;

@@ -1,5 +1,7 @@
 package io.quorate.bench.report;
 
+import io.quorate.bench.compare.CallerLoad;
+import io.quorate.bench.compare.CallerLoad.Window;
 import io.quorate.bench.compare.ComparePhase;
 import io.quorate.bench.compare.CompareResult;
 import io.quorate.bench.compare.ComparedSystem;
@@ -8,7 +10,6 @@ import io.quorate.bench.compare.LedgerPlan;
 import io.quorate.bench.compare.LedgerResult;
 import io.quorate.bench.compare.LedgerResult.Trial;
 import io.quorate.bench.compare.PostgresLedger;
-import io.quorate.bench.compare.PostgresLedger.Window;
 import io.quorate.bench.compare.TrialResult;
 import io.quorate.bench.measure.BenchResult;
 import io.quorate.bench.measure.Median;
@@ -165,6 +166,7 @@ public record HeadlineReport(
         if (plan.tables()) {
             rows.add(new Figure(name(plan) + DISK, false, bySystem(result.trials(), trial -> disk(trial.peakDisk()))));
         }
+        result.callers().forEach((system, loads) -> rows.addAll(callers(system, loads)));
         UnaryOperator<List<String>> named =
                 lines -> lines.stream().map(line -> name(plan) + ": " + line).toList();
         return add(rows, facts, named.apply(result.warnings()), named.apply(result.problems()));
@@ -173,19 +175,43 @@ public record HeadlineReport(
     /** Adds PostgreSQL to the rows of a plan's ledger. */
     public HeadlineReport with(LedgerPlan plan, PostgresLedger.Result result) {
         String name = name(plan, KeyDistribution.UNIFORM);
-        Value rate = within(
-                result.total().perSecond(),
-                result.rounds().stream().map(Window::perSecond).toList(),
-                "unpaid: a checkpoint of " + Figures.seconds(result.checkpointSeconds()));
-        Value p99 = within(
-                result.total().p99Millis(),
-                result.rounds().stream().map(Window::p99Millis).toList(),
-                result.clients() + " clients");
-        List<Figure> rows = List.of(
-                new Figure(name + RATE, true, Map.of(ComparedSystem.POSTGRESQL, rate)),
-                new Figure(name + P99, false, Map.of(ComparedSystem.POSTGRESQL, p99)),
-                new Figure(name(plan) + DISK, false, Map.of(ComparedSystem.POSTGRESQL, disk(result.peakDisk()))));
+        List<Figure> rows = new ArrayList<>(List.of(
+                new Figure(
+                        name + RATE,
+                        true,
+                        Map.of(
+                                ComparedSystem.POSTGRESQL,
+                                value(
+                                        result.atBest(),
+                                        Window::perSecond,
+                                        "unpaid: a checkpoint of " + Figures.seconds(result.checkpointSeconds())))),
+                new Figure(
+                        name + P99,
+                        false,
+                        Map.of(
+                                ComparedSystem.POSTGRESQL,
+                                value(result.atBest(), Window::p99Millis, result.clients() + " clients"))),
+                new Figure(name(plan) + DISK, false, Map.of(ComparedSystem.POSTGRESQL, disk(result.peakDisk())))));
+        rows.addAll(callers(ComparedSystem.POSTGRESQL, result.callers()));
         return add(rows, List.of(), List.of(), List.of());
+    }
+
+    private static List<Figure> callers(ComparedSystem system, Map<CallerLoad, CallerLoad.Rounds> loads) {
+        List<Figure> rows = new ArrayList<>();
+        loads.forEach((load, rounds) -> {
+            String remark =
+                    system == ComparedSystem.POSTGRESQL && load == CallerLoad.JSON ? "its own protocol, no keys" : "";
+            rows.add(new Figure(load.title() + RATE, true, Map.of(system, value(rounds, Window::perSecond, remark))));
+            rows.add(new Figure(load.title() + P99, false, Map.of(system, value(rounds, Window::p99Millis, ""))));
+        });
+        return rows;
+    }
+
+    private static Value value(CallerLoad.Rounds rounds, ToDoubleFunction<Window> figure, String remark) {
+        return within(
+                figure.applyAsDouble(rounds.total()),
+                rounds.rounds().stream().map(figure::applyAsDouble).toList(),
+                remark);
     }
 
     public HeadlineReport withProblem(String problem) {

@@ -19,9 +19,10 @@ import java.util.stream.IntStream;
  *
  * @param apart whether each has its own network namespace, which requires that this process was started through {@link #withRoundTrip}
  * @param certificates the directory that {@code quorate certs init} has filled; empty without TLS
+ * @param httpPorts where the nodes serve HTTP; empty if they do not
  */
-public record ServerNetwork(boolean apart, Optional<Path> certificates) {
-    public static final ServerNetwork LOOPBACK = new ServerNetwork(false, Optional.empty());
+public record ServerNetwork(boolean apart, Optional<Path> certificates, List<Integer> httpPorts) {
+    public static final ServerNetwork LOOPBACK = new ServerNetwork(false, Optional.empty(), List.of());
 
     /** Returns the start of a command line that runs the rest where servers can be apart. It needs root, Python 3 and iproute2. */
     public static List<String> withRoundTrip(long millis) throws IOException {
@@ -47,7 +48,11 @@ public record ServerNetwork(boolean apart, Optional<Path> certificates) {
         if (issuer.waitFor() != 0) {
             throw new IOException("no certificates were issued: " + output.strip());
         }
-        return new ServerNetwork(apart, Optional.of(directory));
+        return new ServerNetwork(apart, Optional.of(directory), httpPorts);
+    }
+
+    public ServerNetwork withHttp(List<Integer> ports) {
+        return new ServerNetwork(apart, certificates, List.copyOf(ports));
     }
 
     public String host(int server) {
@@ -69,9 +74,10 @@ public record ServerNetwork(boolean apart, Optional<Path> certificates) {
 
     /** Returns the lines that a node's configuration file needs. */
     public String nodeSettings(int server) throws IOException {
+        String http = httpPorts.isEmpty() ? "" : "http: " + host(server) + ":" + httpPorts.get(server) + "\n";
         return certificates.isEmpty()
-                ? ""
-                : Files.readString(certificates.get().resolve(NodeProcesses.name(server + 1) + ".snippet.yaml"));
+                ? http
+                : http + Files.readString(certificates.get().resolve(NodeProcesses.name(server + 1) + ".snippet.yaml"));
     }
 
     private Optional<TlsFiles> tls(String holder) {

@@ -36,9 +36,18 @@ public class TableLedgerGenerator implements WorkloadGenerator {
 
     @Override
     public Bytes command(RandomGenerator random) {
+        return LedgerOnTables.SCHEMA.encode(transfer(random));
+    }
+
+    /** Returns the body of a call of {@code Transfer}. */
+    public String transferAsJson(RandomGenerator random) {
+        Transfer transfer = transfer(random);
+        return "{\"from\":" + transfer.from() + ",\"to\":" + transfer.to() + ",\"amount\":" + transfer.amount() + "}";
+    }
+
+    private Transfer transfer(RandomGenerator random) {
         Bytes transfer = ledger.command(random);
-        int amount = transfer.intAt(1 + 2 * Long.BYTES);
-        return LedgerOnTables.SCHEMA.encode(new Transfer(account(transfer), operand(transfer), amount));
+        return new Transfer(account(transfer), operand(transfer), transfer.intAt(1 + 2 * Long.BYTES));
     }
 
     @Override

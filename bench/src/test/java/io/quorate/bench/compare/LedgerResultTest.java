@@ -69,7 +69,7 @@ class LedgerResultTest {
         List<KeyDistribution> both = List.of(KeyDistribution.values());
         LedgerPlan plan = new LedgerPlan(
                 1 << 20, 3, 1, 1, 1, 1000, List.of(), List.of(), "peers", both, 1000, Map.of(), 1 << 25, false);
-        return new LedgerResult("now", "a machine", plan, List.of(trials), List.of(), List.of());
+        return new LedgerResult("now", "a machine", plan, List.of(trials), Map.of(), List.of(), List.of());
     }
 
     private static LedgerResult.Trial trial(ComparedSystem system, double... rates) {

@@ -5,6 +5,8 @@ import static io.quorate.bench.compare.ComparedSystem.RAFT;
 import static io.quorate.bench.compare.ComparedSystem.SOFAJRAFT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bench.compare.CallerLoad;
+import io.quorate.bench.compare.CallerLoad.Window;
 import io.quorate.bench.compare.ComparePhase;
 import io.quorate.bench.compare.ComparePlan;
 import io.quorate.bench.compare.CompareResult;
@@ -14,7 +16,6 @@ import io.quorate.bench.compare.DiskUse;
 import io.quorate.bench.compare.LedgerPlan;
 import io.quorate.bench.compare.LedgerResult;
 import io.quorate.bench.compare.PostgresLedger;
-import io.quorate.bench.compare.PostgresLedger.Window;
 import io.quorate.bench.compare.TrialResult;
 import io.quorate.bench.compare.WarmUp;
 import io.quorate.bench.failover.LeaderChanges;
@@ -23,6 +24,7 @@ import io.quorate.bench.workload.KeyDistribution;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import javax.xml.xpath.XPathExpressionException;
@@ -69,12 +71,32 @@ class HeadlineReportTest {
     void systemsThatRanApartShareTheirRow() {
         LedgerPlan plan = plan(KeyDistribution.UNIFORM);
         Window window = new Window(70, 9);
-        PostgresLedger.Result postgres = new PostgresLedger.Result(Map.of(), 64, List.of(window), window, DISK, 6, "");
+        PostgresLedger.Result postgres = new PostgresLedger.Result(
+                Map.of(), 64, new CallerLoad.Rounds(List.of(window), window), Map.of(), DISK, 6, "");
 
         assertThat(lines(EMPTY.with(uniform(RAFT, 3 << 20)).with(plan, postgres).with(uniform(SOFAJRAFT, 201 << 20))))
                 .containsSubsequence(
                         "| Ledger on tables, default memory, transfers/s | 500 | 500; unpaid: +200 MiB of SST files | 70; unpaid: a checkpoint of 6 s |",
                         "| Ledger on tables, default memory, p99, ms | 2.00 | 2.00 | 9.00; 64 clients |");
+    }
+
+    @Test
+    void theLoadsOfFewCallersStandBesidePostgresql() {
+        LedgerResult ledger = uniform(RAFT, 0);
+        CallerLoad.Rounds rounds =
+                new CallerLoad.Rounds(List.of(new Window(60, 8), new Window(80, 10)), new Window(70, 9));
+        Map<CallerLoad, CallerLoad.Rounds> loads =
+                new TreeMap<>(Map.of(CallerLoad.JSON, rounds, CallerLoad.ONE, rounds));
+
+        HeadlineReport report = EMPTY.with(new LedgerResult(
+                        "now", "here", ledger.plan(), ledger.trials(), Map.of(RAFT, loads), List.of(), List.of()))
+                .with(ledger.plan(), new PostgresLedger.Result(Map.of(), 64, rounds, loads, DISK, 6, ""));
+
+        assertThat(lines(report))
+                .containsSubsequence(
+                        "| JSON with idempotency keys, 64 connections, transfers/s | 70 (60-80) | - | 70 (60-80); its own protocol, no keys |",
+                        "| One caller, transfers/s | 70 (60-80) | - | 70 (60-80) |",
+                        "| One caller, p99, ms | 9.00 (8.00-10.0) | - | 9.00 (8.00-10.0) |");
     }
 
     @Test
@@ -189,13 +211,14 @@ class HeadlineReportTest {
                 KeyDistribution.UNIFORM,
                 new LedgerResult.Total(20, 1, 500, 2, 1, 0, work),
                 DISK);
-        return new LedgerResult("now", "here", plan(KeyDistribution.UNIFORM), List.of(trial), List.of(), List.of());
+        return new LedgerResult(
+                "now", "here", plan(KeyDistribution.UNIFORM), List.of(trial), Map.of(), List.of(), List.of());
     }
 
     private static LedgerResult ledger() {
         List<LedgerResult.Trial> trials =
                 List.of(transfers(RAFT, 500, 900, 800, 300), transfers(SOFAJRAFT, 1000, 2000, 1600, 600));
-        return new LedgerResult("now", "here", plan(KeyDistribution.ZIPFIAN), trials, List.of(), List.of());
+        return new LedgerResult("now", "here", plan(KeyDistribution.ZIPFIAN), trials, Map.of(), List.of(), List.of());
     }
 
     private static LedgerResult.Trial transfers(ComparedSystem system, double total, double... rates) {
