@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Writes responses, and reads requests strictly: an unknown, repeated or mistyped field is refused by name. */
@@ -53,6 +54,8 @@ final class ApiJson {
                             .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
                             .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
             .build();
+
+    private static final Pattern JSON_TYPE = Pattern.compile("(?i)application/json\\s*(;.*)?");
 
     private ApiJson() {}
 
@@ -84,7 +87,7 @@ final class ApiJson {
     }
 
     static void requireJson(HttpCall call) {
-        if (!call.header("Content-Type").orElse("").matches("(?i)application/json\\s*(;.*)?")) {
+        if (!JSON_TYPE.matcher(call.header("Content-Type").orElse("")).matches()) {
             throw new HttpProblem(415, "UNSUPPORTED_MEDIA_TYPE", "send the body with Content-Type: application/json");
         }
     }

@@ -62,6 +62,7 @@ final class ClusterGateway implements AutoCloseable {
     private final ChangeFeeds changes;
     private final RouteTable routes = new RouteTable(this::readRoute, System::nanoTime);
     private final RemoteShards remote = new RemoteShards(this::lookUp, System::nanoTime);
+    private final CallForms forms = new CallForms();
     private final ExecutorService lookups;
     /** The handles of the newest client. Changed only under this object's lock. */
     private final Map<ShardId, ShardTarget> targets = new ConcurrentHashMap<>();
@@ -178,6 +179,10 @@ final class ClusterGateway implements AutoCloseable {
 
     boolean hosts(ShardId shard) {
         return node.shards().find(shard).isPresent();
+    }
+
+    CallForms forms() {
+        return forms;
     }
 
     RouteTable routes() {

@@ -63,6 +63,11 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
         call.require(role, shard);
     }
 
+    /** A limited caller has no role, and its permission covers all shards or none. */
+    boolean mayReach(ShardId shard) {
+        return call.caller().isLimited() || call.caller().has(role, shard);
+    }
+
     CompletableFuture<ShardTarget> reach(ShardId shard) {
         authorize(shard);
         return cluster.target(shard, call).thenApply(target -> target.through(route));
@@ -115,8 +120,7 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
     /** Returns the shards on which the caller has its role, for a question that any of them can answer. Those on this node come first. */
     List<ShardId> anyShard() {
         List<ShardId> allowed = new ArrayList<>(route.shards());
-        // A limited caller has no role, and its permission covers all shards or none.
-        allowed.removeIf(shard -> !call.caller().isLimited() && !call.caller().has(role, shard));
+        allowed.removeIf(shard -> !mayReach(shard));
         if (allowed.isEmpty()) {
             authorize(route.shards().get(0));
         }

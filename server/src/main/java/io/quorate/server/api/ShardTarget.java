@@ -14,6 +14,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.log.IdempotencyKey;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The shard that a request reaches, with a client that stays open for as long as one request may take.
@@ -21,6 +22,8 @@ import java.util.Optional;
  * @param route the route that led to it, unless the request named it
  */
 record ShardTarget(ClusterGateway cluster, ShardDescriptor descriptor, ShardClient client, Optional<Route> route) {
+    private static final Pattern QUOTED = Pattern.compile("^\"(.*)\"$");
+
     ShardTarget through(Route taken) {
         return new ShardTarget(cluster, descriptor, client, Optional.of(taken));
     }
@@ -58,7 +61,8 @@ record ShardTarget(ClusterGateway cluster, ShardDescriptor descriptor, ShardClie
     ShardTarget withKeyOf(HttpCall call) {
         // The key may be bare or a quoted string.
         return call.header(HttpRoute.IDEMPOTENCY_KEY)
-                .map(text -> HttpProblem.validated(() -> new IdempotencyKey(text.replaceFirst("^\"(.*)\"$", "$1"))))
+                .map(text -> HttpProblem.validated(
+                        () -> new IdempotencyKey(QUOTED.matcher(text).replaceFirst("$1"))))
                 .map(key -> new ShardTarget(cluster, descriptor, client.idempotent(key), route))
                 .orElse(this);
     }

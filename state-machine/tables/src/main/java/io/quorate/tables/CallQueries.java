@@ -4,14 +4,17 @@ import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.Labels;
 import io.quorate.tables.codec.Shape;
+import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.rows.CallJson;
 import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.CallQuery.Answers;
 import io.quorate.tables.wire.CallQuery.Kind;
 import io.quorate.tables.wire.CallQuery.Operation;
 import io.quorate.tables.wire.CallQuery.Preparation;
+import io.quorate.tables.wire.EncodedCall;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Sha256;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -70,18 +73,72 @@ final class CallQueries {
         try {
             Request<?> request = (Request<?>) handler.requests().decode(fields(schema, call));
             Bytes bytes = schema.encode(request);
-            return new CallQuery.Prepared(
-                    kind,
-                    bytes,
-                    handler.shapes().encode(),
-                    kind == Kind.QUERY_ALL ? List.of() : schema.routingKeys(RoutingKeys.ofRequest(bytes), request),
-                    schema.version(),
-                    layout.version(),
-                    schema.version() == 1 ? List.of() : handler.results().labels(handler.since(), any -> true),
-                    renamedResult(schema, layout, handler));
+            return description(schema, layout, handler)
+                    .with(
+                            bytes,
+                            kind == Kind.QUERY_ALL
+                                    ? List.of()
+                                    : schema.routingKeys(RoutingKeys.ofRequest(bytes), request));
         } catch (RuntimeException e) { // rowKeys() may throw anything.
             return invalid(call.name(), e);
         }
+    }
+
+    /**
+     * Returns the request that {@link #prepare} would return for the same JSON. It is empty if that would fail, if the caller's form is outdated,
+     * or if the caller may have chosen the wrong shard.
+     */
+    static Optional<Bytes> requestOf(Schema schema, Layout layout, EncodedCall call, Kind kind) {
+        try {
+            TupleReader in = new TupleReader(call.request());
+            Optional<Handler<?, ?>> handler = find(schema.newest(), in.string())
+                    .filter(found -> CALLABLE.get(found.kind()) == kind && !layout.isDropped(found.type()))
+                    .filter(found -> description(schema, layout, found)
+                                    .form()
+                                    .orElseThrow()
+                                    .fingerprint()
+                            == call.fingerprint());
+            if (handler.isEmpty()) {
+                return Optional.empty();
+            }
+            Request<?> request = handler.get().decode(in);
+            Bytes bytes = schema.encode(request);
+            Bytes sent = RoutingKeys.ofRequest(call.request());
+            List<Bytes> keys = schema.routingKeys(RoutingKeys.ofRequest(bytes), request);
+            boolean placed =
+                    keys.get(0).equals(sent) && (!call.oneKey() || keys.stream().allMatch(sent::equals));
+            return placed ? Optional.of(bytes) : Optional.empty();
+        } catch (RuntimeException invalid) { // The caller learns the cause from prepare().
+            return Optional.empty();
+        }
+    }
+
+    /** Returns what all calls of one request share. */
+    private static CallQuery.Prepared description(Schema schema, Layout layout, Handler<?, ?> newest) {
+        return layout.description(newest, handler -> {
+            Bytes unsigned = Answers.PREPARATION.encode(describe(schema, layout, handler, 0));
+            return describe(
+                    schema, layout, handler, Bytes.wrap(Sha256.of(unsigned)).longAt(0));
+        });
+    }
+
+    private static CallQuery.Prepared describe(Schema schema, Layout layout, Handler<?, ?> handler, long fingerprint) {
+        Kind kind = CALLABLE.get(handler.kind());
+        CallQuery.Form form = new CallQuery.Form(
+                fingerprint,
+                handler.name(),
+                handler.requests().shape(),
+                handler.requests().labels(handler.since(), any -> true));
+        return new CallQuery.Prepared(
+                kind,
+                Bytes.EMPTY,
+                handler.shapes().encode(),
+                List.of(),
+                schema.version(),
+                layout.version(),
+                schema.version() == 1 ? List.of() : handler.results().labels(handler.since(), any -> true),
+                renamedResult(schema, layout, handler),
+                kind == Kind.QUERY_ALL ? Optional.empty() : Optional.of(form));
     }
 
     /** The JSON of a result changes with the shard's version, and not with its build. */

@@ -161,6 +161,16 @@ final class Handler<Q, R> {
                                 + "; use a client with the shard's schema, and add fields only at the end"));
     }
 
+    /** Reads the name with which a request begins. */
+    static String nameIn(TupleReader in) {
+        try {
+            return in.string();
+        } catch (CodecException e) {
+            throw new CodecException(
+                    "the request is not a tuple that begins with its name; send it with a TableClient");
+        }
+    }
+
     /** @param in has passed the name */
     Request<?> decode(TupleReader in) {
         try {

@@ -4,8 +4,8 @@ import io.quorate.statemachine.app.RequestObserver;
 import io.quorate.statemachine.app.RequestObserver.Source;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.wire.EncodedCall;
 import io.quorate.tables.wire.Reserved;
-import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -47,7 +47,7 @@ final class HandlerTimes {
 
     static Optional<String> nameOf(Layout layout, Bytes request) {
         try {
-            Bytes plain = ShapedQuery.decode(request).map(ShapedQuery::query).orElse(request);
+            Bytes plain = EncodedCall.requestIn(request);
             return plain.startsWith(Reserved.MARK)
                     ? Optional.empty()
                     : layout.findRequest(new TupleReader(plain).string())

@@ -8,6 +8,7 @@ import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.keys.MustHaltException;
 import io.quorate.tables.migrations.Backfill;
 import io.quorate.tables.migrations.Migration;
+import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.VersionSupport;
@@ -18,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** A schema as one of its versions stores it. It behaves as a build that knows no later version would. Immutable. */
 final class Layout {
@@ -32,6 +35,7 @@ final class Layout {
     private final Catalogs catalogs;
     private final Catalog catalog;
     private final Bytes head;
+    private final Map<Handler<?, ?>, CallQuery.Prepared> descriptions = new ConcurrentHashMap<>();
 
     /** @throws IllegalArgumentException if a class cannot be stored, or a part needs one that a later version adds */
     Layout(Declarations declared, int version) {
@@ -64,6 +68,11 @@ final class Layout {
         this.catalogs = Catalogs.of(declared, version);
         this.catalog = catalogs.stored();
         this.head = StoredCatalog.headOf(catalog);
+    }
+
+    /** Remembers what all calls of one of the newest handlers share at this version. */
+    CallQuery.Prepared description(Handler<?, ?> newest, Function<Handler<?, ?>, CallQuery.Prepared> describe) {
+        return descriptions.computeIfAbsent(newest, describe);
     }
 
     private Codecs codecs(int since) {

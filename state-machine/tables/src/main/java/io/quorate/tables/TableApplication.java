@@ -23,12 +23,11 @@ import io.quorate.tables.messages.RefusedMessages;
 import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Correction;
+import io.quorate.tables.wire.EncodedCall;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
-import io.quorate.tables.wire.RowQuery;
-import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
@@ -81,10 +80,13 @@ public class TableApplication implements Application, Inspectable, MessageSender
     private final EmitTimes emitTimes = new EmitTimes();
     private final HandlerTimes times = new HandlerTimes();
     private final RowCheck rowCheck = new RowCheck();
-    private volatile Optional<Consumer<String>> unnamedKeys = Optional.empty();
+    private final UnnamedKeys unnamedKeys;
+    private final TableQueries queries;
 
     public TableApplication(Schema schema) {
         this.schema = Objects.requireNonNull(schema, "schema");
+        this.unnamedKeys = new UnnamedKeys(schema);
+        this.queries = new TableQueries(schema, emitTimes, times, unnamedKeys);
     }
 
     @Override
@@ -124,17 +126,17 @@ public class TableApplication implements Application, Inspectable, MessageSender
             ReservedRequests.validate(layout, Reserved.decode(command));
         } else {
             TupleReader in = new TupleReader(command);
-            layout.loggable(requestName(in), false).decode(in);
+            layout.loggable(Handler.nameIn(in), false).decode(in);
         }
     }
 
-    private static String requestName(TupleReader in) {
-        try {
-            return in.string();
-        } catch (CodecException e) {
-            throw new CodecException(
-                    "the request is not a tuple that begins with its name; send it with a TableClient");
-        }
+    @Internal
+    @Override
+    public final Bytes commandToLog(Bytes command, int applyVersion) {
+        return EncodedCall.decode(command)
+                .flatMap(call ->
+                        CallQueries.requestOf(schema, schema.layout(applyVersion), call, CallQuery.Kind.COMMAND))
+                .orElse(command);
     }
 
     @Override
@@ -184,7 +186,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
         }
         TupleReader in = new TupleReader(command);
         Handler<?, ?> handler =
-                layout.loggable(requestName(in), entry.record().timer().isPresent());
+                layout.loggable(Handler.nameIn(in), entry.record().timer().isPresent());
         CommandContext context = CommandContext.of(entry, handler.name());
         if (transaction.featureLevel() >= VersionSupport.SERVICES && handler.kind() == Handler.Kind.COMMAND) {
             in.observe(context.erasures.observerOf(handler));
@@ -194,7 +196,8 @@ public class TableApplication implements Application, Inspectable, MessageSender
         return () -> times.run(
                 handler,
                 source,
-                () -> run(layout, handler, request, context, transaction, keyUse(handler, command, request)));
+                () -> run(
+                        layout, handler, request, context, transaction, unnamedKeys.useBy(handler, command, request)));
     }
 
     private Optional<MessageReceiver.Unapplied> receive(
@@ -222,7 +225,13 @@ public class TableApplication implements Application, Inspectable, MessageSender
             times.run(
                     handler,
                     Source.MESSAGE,
-                    () -> run(layout, handler, request, context, transaction, keyUse(handler, message, request)));
+                    () -> run(
+                            layout,
+                            handler,
+                            request,
+                            context,
+                            transaction,
+                            unnamedKeys.useBy(handler, message, request)));
             times.delivered(handler, transaction.wallClockMillis(entry) - sent.sentMillis());
             return Optional.empty();
         } catch (Refusal refusal) {
@@ -322,7 +331,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
 
     @Override
     public final void reportUnnamedKeysTo(Consumer<String> listener) {
-        unnamedKeys = Optional.of(listener);
+        unnamedKeys.reportTo(listener);
     }
 
     @Internal
@@ -337,68 +346,9 @@ public class TableApplication implements Application, Inspectable, MessageSender
         return HandlerTimes.nameOf(schema.newest(), CallerQuery.anonymous(request));
     }
 
-    private KeyUse keyUse(Handler<?, ?> handler, Bytes encoded, Request<?> request) {
-        try {
-            return unnamedKeys
-                    .map(listener -> KeyUse.reporting(
-                            handler.name(), schema.routingKeys(RoutingKeys.ofRequest(encoded), request), listener))
-                    .orElse(KeyUse.IGNORED);
-        } catch (RuntimeException unnamed) { // A node applies a command whose keys cannot be named, so a test must too.
-            return KeyUse.IGNORED;
-        }
-    }
-
     @Override
     public final Bytes query(Bytes named, StateView view) {
-        Caller caller = Caller.client(CallerQuery.callerOf(named));
-        Bytes query = CallerQuery.anonymous(named);
-        Optional<ShapedQuery> shaped = ShapedQuery.decode(query);
-        if (shaped.isEmpty()) {
-            return answer(query, view, false, caller);
-        }
-        Bytes inner = shaped.get().query();
-        return schema.newest()
-                .query(requestName(new TupleReader(inner)))
-                .mismatch(shaped.get().shapes())
-                .map(refusal -> QueryAnswers.of(refusal, true))
-                .orElseGet(() -> answer(inner, view, true, caller));
-    }
-
-    private Bytes answer(Bytes query, StateView view, boolean libraryCodes, Caller caller) {
-        Optional<Layout> stored = StoredCatalog.read(schema, view);
-        // A shard without a catalog is empty. It is at version 1, or will store its catalog in a moment.
-        Layout layout = stored.orElseGet(() -> schema.layout(schema.oldestVersion()));
-        if (query.startsWith(CallQuery.START)) {
-            return CallQueries.answer(schema, layout, query);
-        } else if (query.equals(RequestPermissions.CATALOG)) {
-            return RequestPermissions.catalog(layout, view);
-        } else if (query.startsWith(RowQuery.START)) {
-            return RowQueries.answer(layout, query, view);
-        } else if (query.startsWith(Messages.START)) {
-            return MessageRequests.query(
-                    layout.catalog(), Messages.decode(query).orElseThrow(), view);
-        } else if (query.startsWith(Reserved.MARK)) {
-            try {
-                return ReservedRequests.query(layout, Reserved.decode(query), ComputedRows.of(layout, view), emitTimes);
-            } catch (Refusal refusal) {
-                throw new IllegalArgumentException(refusal.getMessage(), refusal);
-            }
-        }
-        TupleReader in = new TupleReader(query);
-        String name = requestName(in);
-        Request<?> request = schema.newest().query(name).decode(in);
-        Handler<?, ?> handler = layout.query(name);
-        Optional<KeyUse> keys = handler.kind() == Handler.Kind.QUERY_ALL
-                ? Optional.empty()
-                : Optional.of(keyUse(handler, query, request));
-        try {
-            return QueryAnswers.of(times.run(
-                    handler,
-                    Source.QUERY,
-                    () -> handler.run(request, new Reads(layout, view, stored.isEmpty(), keys, caller))));
-        } catch (Refusal refusal) {
-            return QueryAnswers.of(refusal, libraryCodes);
-        }
+        return queries.answer(CallerQuery.anonymous(named), Caller.client(CallerQuery.callerOf(named)), view);
     }
 
     @Override
@@ -433,7 +383,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
     @Override
     public final List<Bytes> routingKeysOfQuery(Bytes named) {
         Bytes query = CallerQuery.anonymous(named);
-        return routingKeys(ShapedQuery.decode(query).map(ShapedQuery::query).orElse(query), true);
+        return routingKeys(EncodedCall.requestIn(query), true);
     }
 
     private List<Bytes> routingKeys(Bytes request, boolean query) {
@@ -441,7 +391,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
             return List.of();
         }
         TupleReader in = new TupleReader(request);
-        String name = requestName(in);
+        String name = Handler.nameIn(in);
         Handler<?, ?> handler =
                 query ? schema.newest().query(name) : schema.newest().command(name);
         if (handler.kind() == Handler.Kind.QUERY_ALL) {

@@ -7,12 +7,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
-import java.nio.charset.Charset;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.apache.commons.io.ByteOrderMark;
-import org.apache.commons.io.IOUtils;
+import org.apache.commons.io.function.IOSupplier;
 
 /** Reads the text that users write, whole or by lines: UTF-8, or UTF-16 with a byte order mark. Not thread-safe. */
 public final class TextInput {
@@ -55,20 +56,25 @@ public final class TextInput {
             }
         });
         in.mark(2);
-        int first = in.read();
-        boolean utf16 = first == 0xff && in.read() == 0xfe || first == 0xfe && in.read() == 0xff;
+        CharsetDecoder decoder = decoderFor(in::read);
         in.reset();
-        Charset charset = utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-        return new InputStreamReader(
-                in,
-                charset.newDecoder()
-                        .onMalformedInput(CodingErrorAction.REPLACE)
-                        .replaceWith(Character.toString(MALFORMED)));
+        return new InputStreamReader(in, decoder);
+    }
+
+    /** @param bytes returns the first bytes in turn, and -1 after the last */
+    private static CharsetDecoder decoderFor(IOSupplier<Integer> bytes) throws IOException {
+        int first = bytes.get();
+        boolean utf16 = first == 0xff && bytes.get() == 0xfe || first == 0xfe && bytes.get() == 0xff;
+        return (utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                .newDecoder()
+                .onMalformedInput(CodingErrorAction.REPLACE)
+                .replaceWith(Character.toString(MALFORMED));
     }
 
     /** Returns the text without its byte order mark. It refuses nothing, for formats that ignore what surrounds their data. */
     public static String decodeLeniently(byte[] content) throws IOException {
-        return withoutMarks(IOUtils.toString(reader(new ByteArrayInputStream(content))));
+        CharsetDecoder decoder = decoderFor(new ByteArrayInputStream(content)::read);
+        return withoutMarks(decoder.decode(ByteBuffer.wrap(content)).toString());
     }
 
     /** Returns the text without its byte order mark, or fails with the number of the first line that is no text. */

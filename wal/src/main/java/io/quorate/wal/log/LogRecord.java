@@ -371,6 +371,17 @@ public final class LogRecord {
                 .array());
     }
 
+    /** Returns this record with another payload. It keeps its place in its session, its conditions and its caller. */
+    @Internal
+    public LogRecord withPayload(Bytes other) {
+        int at = length() - payload().length();
+        byte[] bytes = allocate((long) at - HEADER_BYTES + other.length());
+        bytes[FLAGS_AT] = encoded.at(FLAGS_AT);
+        encoded.slice(HEADER_BYTES, at - HEADER_BYTES).copyTo(bytes, HEADER_BYTES);
+        other.copyTo(bytes, at);
+        return finish(bytes, kind, new WriterId(writer), sequence, lowWater());
+    }
+
     private LogRecord withCaller(int flag, Bytes caller) {
         int conditions = encoded.at(FLAGS_AT) & CONDITIONS;
         int at = callerAt(conditions);

@@ -2,6 +2,7 @@ package io.quorate.statemachine.app;
 
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -63,6 +64,19 @@ public interface Inspectable {
     /** Returns true if an application gets the names of its callers, in its records and before its queries. */
     static boolean knowsCallers(Application application) {
         return application instanceof Inspectable;
+    }
+
+    /** Returns what the leader validates and logs in place of a client's command. It must be deterministic, and give the sender no further right. */
+    default Bytes commandToLog(Bytes command, int applyVersion) {
+        return command;
+    }
+
+    /** Returns a client's command with the payload of {@link #commandToLog}. */
+    static LogRecord recordToLog(Application application, LogRecord sent, int applyVersion) {
+        Bytes command = application instanceof Inspectable tables
+                ? tables.commandToLog(sent.payload(), applyVersion)
+                : sent.payload();
+        return command.equals(sent.payload()) ? sent : sent.withPayload(command);
     }
 
     /** Is called in place of {@code apply} for an entry that an operator has skipped, from feature level 13 on. It runs no handler. */

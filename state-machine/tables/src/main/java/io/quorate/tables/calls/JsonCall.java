@@ -2,6 +2,7 @@ package io.quorate.tables.calls;
 
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.tables.calls.CallException.Reason;
 import io.quorate.tables.codec.CodecException;
@@ -18,6 +19,7 @@ import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
@@ -27,22 +29,55 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A request that a replica has checked and encoded. Its caller finds the shard of its {@link #routingKeys}, and sends it there. All steps
+ * A request that a replica or a {@link CallForm} has encoded. Its caller finds the shard of its {@link #routingKeys}, and sends it there. All steps
  * together get the client's default timeout. Immutable.
  */
 public final class JsonCall {
+    /** The name by which a request was called, and the shard that has described it. */
+    record Source(String name, ShardClient shard) {}
+
+    /** What turns a result into JSON. */
+    record ResultShape(Shape shape, Labels labels) {
+        static ResultShape of(CallQuery.Prepared prepared) {
+            Shape shape =
+                    prepared.renamedResult().orElseGet(() -> ShapedQuery.resultIn(Shape.decode(prepared.shapes())));
+            return new ResultShape(shape, Labels.of(shape, prepared.resultLabels()));
+        }
+    }
+
     private final String name;
     private final Bytes json;
     private final CallQuery.Prepared prepared;
     private final ShardClient preparer;
+
+    /** Is present if a {@link CallForm} has encoded the request. */
+    private final Optional<ResultShape> ofForm;
+
     private final long startNanos;
 
-    JsonCall(String name, Bytes json, CallQuery.Prepared prepared, ShardClient preparer, long startNanos) {
-        this.name = name;
+    JsonCall(Source source, Bytes json, CallQuery.Prepared prepared, Optional<ResultShape> ofForm, long startNanos) {
+        this.name = source.name();
         this.json = json;
         this.prepared = prepared;
-        this.preparer = preparer;
+        this.preparer = source.shard();
+        this.ofForm = ofForm;
         this.startNanos = startNanos;
+    }
+
+    /**
+     * Returns what encodes further calls like this one. It is empty if a replica would have declined this one in that form.
+     *
+     * @param routed true if a route chooses their shards
+     */
+    public Optional<CallForm> form(boolean routed) {
+        if (prepared.form().isEmpty()
+                || routed && routingKeys().stream().distinct().count() > 1) {
+            return Optional.empty();
+        }
+        CallForm form = new CallForm(new Source(name, preparer), prepared, routed);
+        return form.encode(json)
+                .filter(again -> again.routingKeys().get(0).equals(routingKeys().get(0)))
+                .map(again -> form);
     }
 
     public CallQuery.Kind kind() {
@@ -56,12 +91,24 @@ public final class JsonCall {
 
     /** Appends a command. */
     public CompletableFuture<AppendOutcome> append(ShardClient shard, WriteConcern concern) {
+        if (ofForm.isPresent()) {
+            return shard.append(prepared.request(), concern, timeLeft()).thenApply(outcome -> {
+                if (isInvalid(outcome) || FullForm.mayHelp(outcome)) {
+                    throw new CallForm.Declined();
+                }
+                return outcome;
+            });
+        }
         return shard.append(prepared.request(), concern, timeLeft())
                 .thenCompose(first -> FullForm.after(
                         first,
                         () -> TableService.description(shard).thenApply(this::fullForm),
                         full -> shard.append(full, concern, timeLeft())))
                 .thenApply(outcome -> advised(shard, outcome));
+    }
+
+    private static boolean isInvalid(AppendOutcome outcome) {
+        return outcome instanceof AppendOutcome.Rejected rejected && rejected.reason() == RejectReason.INVALID;
     }
 
     /** The JSON may have the fields' present names, or their first. */
@@ -84,9 +131,7 @@ public final class JsonCall {
 
     /** The build has accepted the command, so a shard that finds it invalid is most likely at an earlier version. */
     private AppendOutcome advised(ShardClient shard, AppendOutcome outcome) {
-        return prepared.version() > 1
-                        && outcome instanceof AppendOutcome.Rejected rejected
-                        && rejected.reason() == RejectReason.INVALID
+        return prepared.version() > 1 && isInvalid(outcome) && outcome instanceof AppendOutcome.Rejected rejected
                 ? new AppendOutcome.Rejected(
                         rejected.reason(),
                         rejected.message() + "; to raise the shard to version " + prepared.version()
@@ -109,8 +154,19 @@ public final class JsonCall {
 
     /** Sends a query to one shard, and returns the encoded result. */
     public CompletableFuture<Bytes> query(ShardClient shard, ReadConsistency consistency, ReadPreference preference) {
+        if (ofForm.isPresent()) {
+            return resultOf(shard.query(prepared.request(), consistency, preference, timeLeft())
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                            isDeclined(Completions.cause(failure)) ? new CallForm.Declined() : failure)));
+        }
         Bytes shaped = new ShapedQuery(prepared.shapes(), prepared.request()).encode();
         return resultOf(shard.query(shaped, consistency, preference, timeLeft()));
+    }
+
+    /** A replica checks the keys of a query as it was sent, and a constructor may change them. */
+    private static boolean isDeclined(Throwable failure) {
+        return failure instanceof IllegalArgumentException
+                || failure instanceof ReadUnavailableException refusal && refusal.reason() == RejectReason.WRONG_SHARD;
     }
 
     /** Has a replica join the encoded results of all shards. */
@@ -125,12 +181,10 @@ public final class JsonCall {
     /** Returns an encoded result as JSON, or empty if its type is {@code Void}. */
     public Optional<String> json(Bytes result) {
         try {
-            Shape shape =
-                    prepared.renamedResult().orElseGet(() -> ShapedQuery.resultIn(Shape.decode(prepared.shapes())));
-            Labels labels = Labels.of(shape, prepared.resultLabels());
-            return shape == Shape.Scalar.VOID
+            ResultShape results = ofForm.orElseGet(() -> ResultShape.of(prepared));
+            return results.shape() == Shape.Scalar.VOID
                     ? Optional.empty()
-                    : Optional.of(CallJson.value(shape, labels, prepared.shardVersion(), result));
+                    : Optional.of(CallJson.value(results.shape(), results.labels(), prepared.shardVersion(), result));
         } catch (CodecException e) {
             throw new CallException(
                     Reason.UNREADABLE_RESULT,

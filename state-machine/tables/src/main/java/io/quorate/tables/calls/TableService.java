@@ -15,6 +15,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.retry.Backoff;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -57,8 +58,12 @@ public final class TableService {
 
         return first(0, shard -> ask(shard, query, Answers.PREPARATION, from)
                         .thenApply(preparation -> new Answer(shard, preparation)))
-                .thenApply(
-                        answer -> new JsonCall(name, json, prepared(answer.preparation()), answer.shard(), startNanos));
+                .thenApply(answer -> new JsonCall(
+                        new JsonCall.Source(name, answer.shard()),
+                        json,
+                        prepared(answer.preparation()),
+                        Optional.empty(),
+                        startNanos));
     }
 
     /** Returns the requests at the version of one of the shards. */

@@ -56,6 +56,7 @@ public record CallQuery(Question question) {
      * @param shardVersion the one at which the replica describes the request
      * @param resultLabels none from a replica of 0.8
      * @param renamedResult the result's shape with the names of the shard's version, if {@code shapes} may have other ones
+     * @param form none for a query on all shards, or from a replica of 0.8
      */
     public record Prepared(
             Kind kind,
@@ -65,8 +66,22 @@ public record CallQuery(Question question) {
             int version,
             int shardVersion,
             List<Label> resultLabels,
-            Optional<Shape> renamedResult)
-            implements Preparation {}
+            Optional<Shape> renamedResult,
+            Optional<Form> form)
+            implements Preparation {
+        /** Returns the same for another request of this name. */
+        public Prepared with(Bytes other, List<Bytes> keys) {
+            return new Prepared(kind, other, shapes, keys, version, shardVersion, resultLabels, renamedResult, form);
+        }
+    }
+
+    /**
+     * What a caller needs to encode further requests of one name as an {@link EncodedCall}.
+     *
+     * @param fingerprint covers this and all else in {@link Prepared} that those requests share
+     * @param name the request's first name
+     */
+    public record Form(long fingerprint, String name, Shape request, List<Label> labels) {}
 
     /** The build has no such request, or no client may send it. */
     public record Unknown(String reason) implements Preparation {}

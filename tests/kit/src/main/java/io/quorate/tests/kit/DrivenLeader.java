@@ -1,6 +1,7 @@
 package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.app.MigrationStage;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateSnapshot;
@@ -107,6 +108,10 @@ final class DrivenLeader implements AutoCloseable {
 
     int applyVersion() {
         return replica.machine().versions().applyVersion();
+    }
+
+    LogRecord toLog(LogRecord sent) {
+        return Inspectable.recordToLog(replica.unwrapped(), sent, applyVersion());
     }
 
     /** Returns why a client's command is not logged. It passes on what the application throws, except a rejection. */

@@ -241,6 +241,10 @@ final class DrivenReplica implements AutoCloseable {
         return site;
     }
 
+    Application unwrapped() {
+        return unwrapped;
+    }
+
     Application application() {
         return application;
     }

@@ -135,11 +135,11 @@ public final class ShardDriver implements AutoCloseable {
         return append(LogRecord.sessionless(EntryKind.USER, command).keyedBy(key));
     }
 
-    AppendOutcome append(LogRecord record) {
+    AppendOutcome append(LogRecord sent) {
         checkServing();
-        return leader.rejection(record)
-                .map(AppendOutcome.class::cast)
-                .orElseGet(() -> halting(() -> leader.append(record)));
+        LogRecord record = leader.toLog(sent);
+        Optional<AppendOutcome> rejected = leader.rejection(record).map(AppendOutcome.class::cast);
+        return rejected.orElseGet(() -> halting(() -> leader.append(record)));
     }
 
     /**

@@ -86,7 +86,7 @@ final class AppendValidation {
         List<Objection> objections = new ArrayList<>(0);
         for (PendingAppend append : group) {
             append.sendAgainIf(keysChanged);
-            Optional<Rejected> objection = check.objection(append.record(), version, owned);
+            Optional<Rejected> objection = check.objection(append, version, owned);
             if (objection.isPresent()) {
                 objections.add(new Objection(append, objection.get()));
             } else if (prefixOnly && !objections.isEmpty()) {

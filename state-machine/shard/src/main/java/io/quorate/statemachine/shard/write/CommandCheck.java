@@ -1,7 +1,9 @@
 package io.quorate.statemachine.shard.write;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.store.apply.RequestFailures;
+import io.quorate.statemachine.store.batch.PendingAppend;
 import io.quorate.statemachine.store.replica.NamedKeys;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Rejected;
@@ -28,8 +30,9 @@ final class CommandCheck {
         return checks ? Optional.of(new CommandCheck(shard, application)) : Optional.empty();
     }
 
-    /** Passes the records of sessions unchecked, and checks only the keys of a timer's. */
-    Optional<Rejected> objection(LogRecord record, int applyVersion, OwnedKeys owned) {
+    /** Gives a command the form in which it is logged, and checks it. Passes the records of sessions unchecked, and checks only the keys of a timer's. */
+    Optional<Rejected> objection(PendingAppend append, int applyVersion, OwnedKeys owned) {
+        LogRecord record = append.record();
         if (record.kind() != EntryKind.USER) {
             return Optional.empty();
         }
@@ -37,8 +40,10 @@ final class CommandCheck {
             return NamedKeys.objectionToTimer(application, owned, record);
         }
         try {
-            application.validate(record.payload(), applyVersion);
-            return NamedKeys.objectionToCommand(application, owned, record.payload());
+            append.logAs(Inspectable.recordToLog(application, record, applyVersion));
+            Bytes command = append.record().payload();
+            application.validate(command, applyVersion);
+            return NamedKeys.objectionToCommand(application, owned, command);
         } catch (Exception | Error failure) { // A command that breaks the check might halt every replica in apply.
             return Optional.of(failures.ofCheck(failure));
         }

@@ -24,7 +24,9 @@ public final class PendingAppend {
     private static final AtomicIntegerFieldUpdater<PendingAppend> ANSWERED =
             AtomicIntegerFieldUpdater.newUpdater(PendingAppend.class, "answered");
 
-    private final LogRecord record;
+    /** Only the leader's check replaces it, before the batcher gets it. */
+    private volatile LogRecord record;
+
     private final WriteConcern concern;
     private final long deadlineNanos;
     private final AppendListener listener;
@@ -59,6 +61,11 @@ public final class PendingAppend {
 
     public LogRecord record() {
         return record;
+    }
+
+    /** Sets the record that is logged in place of the one that was sent. */
+    public void logAs(LogRecord other) {
+        record = other;
     }
 
     public WriteConcern concern() {

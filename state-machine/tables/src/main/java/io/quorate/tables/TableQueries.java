@@ -1,0 +1,77 @@
+package io.quorate.tables;
+
+import io.quorate.statemachine.app.RequestObserver.Source;
+import io.quorate.statemachine.app.StateView;
+import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.messages.MessageRequests;
+import io.quorate.tables.wire.CallQuery;
+import io.quorate.tables.wire.EncodedCall;
+import io.quorate.tables.wire.Messages;
+import io.quorate.tables.wire.Reserved;
+import io.quorate.tables.wire.RowQuery;
+import io.quorate.tables.wire.ShapedQuery;
+import io.quorate.wal.log.Bytes;
+import java.util.Optional;
+
+/** Answers the queries of a {@link TableApplication}: the reserved ones itself, and the others through their handlers. Thread-safe. */
+record TableQueries(Schema schema, EmitTimes emitTimes, HandlerTimes times, UnnamedKeys unnamedKeys) {
+    Bytes answer(Bytes query, Caller caller, StateView view) {
+        Optional<ShapedQuery> shaped = ShapedQuery.decode(query);
+        if (shaped.isEmpty()) {
+            return answer(query, view, false, caller);
+        }
+        Bytes inner = shaped.get().query();
+        return schema.newest()
+                .query(Handler.nameIn(new TupleReader(inner)))
+                .mismatch(shaped.get().shapes())
+                .map(refusal -> QueryAnswers.of(refusal, true))
+                .orElseGet(() -> answer(inner, view, true, caller));
+    }
+
+    private Bytes answer(Bytes sent, StateView view, boolean shaped, Caller caller) {
+        Optional<Layout> stored = StoredCatalog.read(schema, view);
+        // A shard without a catalog is empty. It is at version 1, or will store its catalog in a moment.
+        Layout layout = stored.orElseGet(() -> schema.layout(schema.oldestVersion()));
+        Optional<EncodedCall> encoded = EncodedCall.decode(sent);
+        if (encoded.isEmpty() && sent.startsWith(Reserved.MARK)) {
+            return reserved(layout, sent, view);
+        }
+        Bytes query = encoded.map(call -> CallQueries.requestOf(schema, layout, call, CallQuery.Kind.QUERY)
+                        .orElseThrow(() -> new CodecException("the query must be prepared by a replica")))
+                .orElse(sent);
+        TupleReader in = new TupleReader(query);
+        String name = Handler.nameIn(in);
+        Request<?> request = schema.newest().query(name).decode(in);
+        Handler<?, ?> handler = layout.query(name);
+        Optional<KeyUse> keys = handler.kind() == Handler.Kind.QUERY_ALL
+                ? Optional.empty()
+                : Optional.of(unnamedKeys.useBy(handler, query, request));
+        try {
+            return QueryAnswers.of(times.run(
+                    handler,
+                    Source.QUERY,
+                    () -> handler.run(request, new Reads(layout, view, stored.isEmpty(), keys, caller))));
+        } catch (Refusal refusal) {
+            return QueryAnswers.of(refusal, shaped || encoded.isPresent());
+        }
+    }
+
+    private Bytes reserved(Layout layout, Bytes query, StateView view) {
+        if (query.startsWith(CallQuery.START)) {
+            return CallQueries.answer(schema, layout, query);
+        } else if (query.equals(RequestPermissions.CATALOG)) {
+            return RequestPermissions.catalog(layout, view);
+        } else if (query.startsWith(RowQuery.START)) {
+            return RowQueries.answer(layout, query, view);
+        } else if (query.startsWith(Messages.START)) {
+            return MessageRequests.query(
+                    layout.catalog(), Messages.decode(query).orElseThrow(), view);
+        }
+        try {
+            return ReservedRequests.query(layout, Reserved.decode(query), ComputedRows.of(layout, view), emitTimes);
+        } catch (Refusal refusal) {
+            throw new IllegalArgumentException(refusal.getMessage(), refusal);
+        }
+    }
+}
