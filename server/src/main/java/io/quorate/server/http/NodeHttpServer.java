@@ -43,7 +43,7 @@ public final class NodeHttpServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeHttpServer.class);
     private static final int MAX_CONNECTIONS = 10_000;
     private static final int SPARE_THREADS = 16;
-
+    private static final int SELECTORS = Math.min(4, 1 + Runtime.getRuntime().availableProcessors() / 4);
     private static final int KEEP_ALIVE_MILLIS = 30_000;
     private static final int KEEP_ALIVE_AT_LIMIT_MILLIS = 1000;
     private static final int STOP_MILLIS = 500;
@@ -156,6 +156,24 @@ public final class NodeHttpServer implements AutoCloseable {
         return threads;
     }
 
+    /** Nothing blocks these threads, so a few are enough. */
+    private static QueuedThreadPool connectionThreads() {
+        int workers = Math.max(2, Runtime.getRuntime().availableProcessors() / 2);
+        QueuedThreadPool threads = new QueuedThreadPool(SELECTORS + workers, SELECTORS + 1, KEEP_ALIVE_MILLIS) {
+            @Override
+            public void execute(Runnable task) {
+                if (!SelectorConnector.resume(task)) {
+                    super.execute(task);
+                }
+            }
+        };
+        threads.setName("http-io");
+        threads.setDaemon(true);
+        threads.setReservedThreads(0);
+        threads.setStopTimeout(STOP_MILLIS);
+        return threads;
+    }
+
     private static ServerConnector connector(
             Server server, InetSocketAddress address, Optional<SslContextFactory.Server> tls) {
         HttpConfiguration http = new HttpConfiguration();
@@ -170,10 +188,11 @@ public final class NodeHttpServer implements AutoCloseable {
         // Probes and scrapers use addresses that the certificate need not name. RequestGuard checks the host for the
         // other routes.
         tls.ifPresent(secured -> http.addCustomizer(new SecureRequestCustomizer(false)));
-        ServerConnector connector = new ConnectionThreads(KEEP_ALIVE_MILLIS, STOP_MILLIS)
-                .connector(
-                        server,
-                        AbstractConnectionFactory.getFactories(tls.orElse(null), new HttpConnectionFactory(http)));
+        ServerConnector connector = new SelectorConnector(
+                server,
+                connectionThreads(),
+                SELECTORS,
+                AbstractConnectionFactory.getFactories(tls.orElse(null), new HttpConnectionFactory(http)));
         connector.setHost(address.getAddress().getHostAddress());
         connector.setPort(address.getPort());
         connector.setIdleTimeout(KEEP_ALIVE_MILLIS);

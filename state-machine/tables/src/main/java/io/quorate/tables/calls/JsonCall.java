@@ -2,7 +2,6 @@ package io.quorate.tables.calls;
 
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.tables.calls.CallException.Reason;
 import io.quorate.tables.codec.CodecException;
@@ -157,7 +156,7 @@ public final class JsonCall {
         if (ofForm.isPresent()) {
             return resultOf(shard.query(prepared.request(), consistency, preference, timeLeft())
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                            isDeclined(Completions.cause(failure)) ? new CallForm.Declined() : failure)));
+                            isDeclined(TableService.cause(failure)) ? new CallForm.Declined() : failure)));
         }
         Bytes shaped = new ShapedQuery(prepared.shapes(), prepared.request()).encode();
         return resultOf(shard.query(shaped, consistency, preference, timeLeft()));
