@@ -59,6 +59,7 @@
         <include>examples/*/node.yaml</include>
         <include>examples/*/pom.xml</include>
         <include>examples/*/src/**</include>
+        <include>examples/*/web/**</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
