@@ -5,7 +5,8 @@
 #
 # A NAME that ends in -base selects the features of releases 0.1 and 0.2, a46c7165 those of feature level 9, 70b7030e those of
 # level 10, 3566c99a the formats that release 0.5 added, be04a62b those of release 0.6, level-11 migrations and tables, dd172a67
-# the tables, archives, backups and standbys of release 0.7, and any other the messages and the backfill of release 0.8.
+# the tables, archives, backups and standbys of release 0.7, level-13 the counts of messages, their losses and corrected rows,
+# and any other the messages and the backfill of release 0.8.
 set -eu
 
 here=$(CDPATH='' cd -P "$(dirname "$0")" && pwd)
@@ -21,12 +22,14 @@ trap 'rm -rf "$work"' EXIT
 
 set -- WriteData EngineData OperationsData LevelNineData UnfinishedWork Tally
 case $name in
-    *-base | a46c7165) main=WriteData applications=Tally ;;
+    *-base) main=WriteData applications=Tally ;;
+    a46c7165) main=LevelNineData applications=Tally ;;
     70b7030e) main=LevelTenData applications='Tally Versioned' && set -- "$@" LevelTenData LevelTenBackups Versioned ;;
     3566c99a) main=ProtectionData applications=Tally && set -- "$@" ProtectionData ;;
     level-11) main=LevelElevenData applications=Shelves && set -- "$@" LevelElevenData Shelves ;;
     be04a62b) main=ReleaseSixData applications=Tally && set -- "$@" ReleaseSixData ;;
     dd172a67) main=ReleaseSevenData applications=Shelves && set -- "$@" ReleaseSevenData Shelves ;;
+    level-13) main=LevelThirteenData applications=Purses && set -- WriteData EngineData OperationsData LevelThirteenData Purses ;;
     *) main=ReleaseEightData applications='Purses Prices Shelves' && set -- "$@" ReleaseEightData Purses Prices Shelves ;;
 esac
 for class; do

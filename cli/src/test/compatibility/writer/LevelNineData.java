@@ -43,6 +43,11 @@ final class LevelNineData implements WriteData.Content {
         this.unfinished = new UnfinishedWork(writer);
     }
 
+    /** Takes the arguments of {@link WriteData}. */
+    public static void main(String[] args) throws IOException {
+        WriteData.write(args, LevelNineData::new);
+    }
+
     /** The first round of writes is in the checkpoints, the second only in the engines' logs. */
     @Override
     public void fill() throws IOException {

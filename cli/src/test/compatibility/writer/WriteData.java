@@ -47,8 +47,8 @@ import java.util.zip.ZipOutputStream;
 /**
  * Writes a fixture with the build on the class path; write-data.sh starts it. It fills some clusters, kills their nodes and packs what
  * is on disk. Then it starts the same build on those files, and records its answers as the checks that later builds must pass. A fixture
- * whose name ends in {@code -base} has the features of releases 0.1 and 0.2, and any other has the {@link LevelNineData}. A later level has
- * a main class of its own, which earlier releases cannot compile.
+ * whose name ends in {@code -base} has the features of releases 0.1 and 0.2, and any other has a main class of its own, which
+ * other releases may not compile.
  *
  * <p>Nodes store addresses and the paths of archives, so both are fixed. DataFixture has the same values, and says why these.
  */
@@ -79,7 +79,9 @@ public final class WriteData {
 
     /** Takes the directory to write and the jar of the applications. */
     public static void main(String[] args) throws IOException {
-        write(args, LevelNineData::new);
+        write(args, writer -> {
+            throw new IllegalArgumentException(args[0] + " has a main class of its own");
+        });
     }
 
     static void write(String[] args, Function<WriteData, Content> content) throws IOException {

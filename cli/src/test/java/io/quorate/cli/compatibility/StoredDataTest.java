@@ -72,6 +72,9 @@ class StoredDataTest {
     /** The data of feature level 11, with tables. */
     private static final Path LEVEL_ELEVEN = Baselines.DIRECTORY.resolve("level-11/data.zip");
 
+    /** The data of feature level 13. */
+    private static final Path LEVEL_THIRTEEN = Baselines.DIRECTORY.resolve("level-13/data.zip");
+
     /** Each has what its release added. */
     static List<Path> fixtures() throws IOException {
         return Baselines.named("data.zip").stream()
@@ -84,7 +87,8 @@ class StoredDataTest {
                                         RELEASE_SIX,
                                         RELEASE_SEVEN,
                                         RELEASE_EIGHT,
-                                        LEVEL_ELEVEN)
+                                        LEVEL_ELEVEN,
+                                        LEVEL_THIRTEEN)
                                 .contains(zip))
                 .toList();
     }
@@ -152,6 +156,12 @@ class StoredDataTest {
     @Tag("release")
     void theTablesOfRelease07AreWholeInReplicasStandbysArchivesAndBackups() throws IOException {
         runChecks(RELEASE_SEVEN);
+    }
+
+    @Test
+    @Tag("release")
+    void theMessagesLossesAndAnswersOfFeatureLevelThirteenKeepTheirMeaning() throws IOException {
+        runChecks(LEVEL_THIRTEEN);
     }
 
     private static void runChecks(Path zip) throws IOException {
