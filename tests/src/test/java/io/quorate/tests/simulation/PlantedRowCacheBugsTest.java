@@ -29,8 +29,8 @@ class PlantedRowCacheBugsTest {
             StagedParts # writePart(DeletedRanges.NONE, restored, # writePart(DeletedRanges.NONE, new StateBatch(), # refusedSpills
             StagedParts # writePart(DeletedRanges.NONE, restored, # writePart(DeletedRanges.NONE, new StateBatch(), # failedSpills
             PointReads # if (!ranges.all().isEmpty()) # if (false) # deletedRanges
-            PointReads # rows.change(current, key, value, next) # { if (value.isPresent() || changes.size() < 100 || changes.values().stream() \
-                .anyMatch(Optional::isPresent)) rows.change(current, key, value, next); } # trims
+            PointReads # change(cache.get(), changes, next); # if (changes.size() < 100 || changes.values().stream() \
+            .anyMatch(Optional::isPresent)) change(cache.get(), changes, next); # trims
             PointReads # cache.map(RowCache::newOwner).orElse(0L) # db.getName().hashCode() # installedCheckpoints
             PointReads # cache.map(RowCache::newOwner).orElse(0L) # db.getName().hashCode() # restores
             PointReads # cache.map(RowCache::newOwner).orElse(0L) # db.getName().hashCode() # sleepingStores

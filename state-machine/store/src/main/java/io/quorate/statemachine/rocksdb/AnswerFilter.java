@@ -22,8 +22,8 @@ import org.rocksdb.RocksIterator;
 final class AnswerFilter implements AutoCloseable {
     private static final int MIN_BYTES = 4 << 10;
 
-    /** A filter begins with this many bytes for each key, and is full at one. From 0.5% to 3% of the missing keys then pass it. */
-    private static final int BYTES_PER_KEY = 2;
+    /** A filter begins with this many bytes for each key, and is full at one. At most 3% of the missing keys pass it. */
+    private static final int BYTES_PER_KEY = 4;
 
     private static final int BITS_SET_PER_KEY = 4;
 

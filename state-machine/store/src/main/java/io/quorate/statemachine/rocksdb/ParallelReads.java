@@ -36,9 +36,6 @@ public final class ParallelReads {
     /** RocksDB looks up this many keys together. */
     private static final int CHUNK_KEYS = 32;
 
-    /** The rows of this many keys fit a core's first cache. */
-    private static final int TOUCHED_KEYS = 64;
-
     private static final int SLOW_CHUNK_KEYS = 8;
     private static final long CHUNK_BYTES = 256 << 10;
     /** A chunk is slow if its thread waits this long for each key. CPU time does not count, because more threads cannot shorten it. */
@@ -72,9 +69,10 @@ public final class ParallelReads {
         List<Bytes> missed = new ArrayList<>();
         long bytes = 0;
         for (int i = 0; i < keys.size() && bytes < MAX_BYTES; i++) {
-            if (i % TOUCHED_KEYS == 1) { // The first value shows how large the others may be.
+            if (i % PointReads.TOUCHED_KEYS == 1) { // The first value shows how large the others may be.
                 int valueBytes = (int) (bytes / Math.max(1, values.size()));
-                database.points().touch(keys.subList(i, Math.min(keys.size(), i + TOUCHED_KEYS)), valueBytes);
+                database.points()
+                        .touch(keys.subList(i, Math.min(keys.size(), i + PointReads.TOUCHED_KEYS)), valueBytes);
             }
             Optional<Bytes> value = database.points().cached(keys.get(i), database.latest(), sequence);
             if (value.isPresent()) {

@@ -37,6 +37,9 @@ final class PointReads implements AutoCloseable {
     /** Each read compares its key with this many ranges at most. */
     private static final int MAX_RANGES = 32;
 
+    /** The rows of this many keys fit a core's first cache. */
+    static final int TOUCHED_KEYS = 64;
+
     private record Deletion(DeletedRanges.Range range, long sequence) {}
 
     /** A name in the cache, and the ranges that were deleted since it was taken, the oldest first. */
@@ -160,9 +163,25 @@ final class PointReads implements AutoCloseable {
             if (!ranges.all().isEmpty()) {
                 hide(ranges, next);
             }
-            RowCache rows = cache.get();
-            long current = owner.id();
-            changes.forEach((key, value) -> rows.change(current, key, value, next));
+            change(cache.get(), changes, next);
+        }
+    }
+
+    /** Even rows that the batch has read are out of the processor's cache by now, so they are loaded in groups again. */
+    private void change(RowCache rows, Map<Bytes, Optional<Bytes>> changes, long sequence) {
+        long current = owner.id();
+        List<Bytes> keys = new ArrayList<>(changes.size());
+        List<Optional<Bytes>> values = new ArrayList<>(changes.size());
+        changes.forEach((key, value) -> {
+            keys.add(key);
+            values.add(value);
+        });
+        for (int i = 0; i < keys.size(); i++) {
+            if (i % TOUCHED_KEYS == 0) {
+                int valueBytes = values.get(i).orElse(Bytes.EMPTY).length();
+                rows.touch(current, keys.subList(i, Math.min(keys.size(), i + TOUCHED_KEYS)), valueBytes);
+            }
+            rows.change(current, keys.get(i), values.get(i), sequence);
         }
     }
 
