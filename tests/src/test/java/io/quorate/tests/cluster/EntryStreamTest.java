@@ -2,6 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.raft.replication.TermProbes;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -57,6 +59,7 @@ class EntryStreamTest {
     private final Set<Long> toldCommits = ConcurrentHashMap.newKeySet();
     private final Set<Object> stalledCalls = ConcurrentHashMap.newKeySet();
     private final Set<Object> framedCalls = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean dropsNotice = new AtomicBoolean();
     private volatile boolean onFrames;
     private InProcessCluster cluster;
     private ShardDescriptor shard;
@@ -79,6 +82,11 @@ class EntryStreamTest {
                             call.request(1); // The service would have asked for the next one.
                             return;
                         }
+                    } else if (framedCalls.contains(call)
+                            && !TermProbes.isProbe(message)
+                            && dropsNotice.getAndSet(false)) {
+                        call.request(1);
+                        return;
                     }
                     super.onMessage(message);
                 }
@@ -161,6 +169,17 @@ class EntryStreamTest {
             assertThat(append(Duration.ofMillis(500))).isNotInstanceOf(Committed.class);
         }
         appendUntilOnFrames();
+        Replicas.assertEqualState(cluster, shard);
+
+        dropsNotice.set(true);
+        Awaitility.await("a notice of a commit is lost on the stream")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> {
+                    if (dropsNotice.get()) {
+                        append(TIMEOUT);
+                    }
+                    assertThat(dropsNotice).isFalse();
+                });
         Replicas.assertEqualState(cluster, shard);
     }
 

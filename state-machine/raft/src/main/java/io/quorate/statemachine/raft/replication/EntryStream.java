@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Carries a leader's entries to one follower, as a call of Ratis' own AppendEntries method. Unlike Ratis' stream, it can move to frames,
  * any thread can send on it without blocking, and it starts no timer for a request. Heartbeats and checkpoints stay with Ratis.
- * The stream also carries the {@linkplain TermProbes probes} of reads, and reports each reply to them.
+ * The stream also carries notices of commits and the {@linkplain TermProbes probes} of reads, and reports the replies to the reads.
  *
  * <p>Thread-safe. A sender holds this object's monitor from reading the follower's next index until {@link #send} returns. The owner is
  * called without that monitor, except for {@link Owner#rewind} and {@link Owner#nextAfterRefusal}. A sender may read the disk
@@ -56,6 +56,9 @@ final class EntryStream {
 
     /** A follower that owes so many replies to probes gets no more. */
     private static final int MAX_PROBES = 4;
+
+    /** The call id of all notices of commits, which no other request has. */
+    static final long NOTICE_ID = -2;
 
     /** The sender that decides what goes on the stream. */
     interface Owner extends LogAppender {
@@ -143,6 +146,15 @@ final class EntryStream {
     boolean probe() {
         Optional<Call> open = current;
         return open.isPresent() && owner.isRunning() && open.get().probe();
+    }
+
+    /** Sends a request that has the {@link #NOTICE_ID} and no entries, for its commit index. Returns false if the stream does not take it. */
+    synchronized boolean notifyOfCommit(AppendEntriesRequestProto notice) {
+        boolean takes = isAccepted() && !isFull() && owner.isRunning();
+        if (takes) {
+            current.get().send(notice);
+        }
+        return takes;
     }
 
     /** Makes the sender's thread open a call, unless one is open. */
@@ -291,7 +303,10 @@ final class EntryStream {
             if (++replies % REPLIES_PER_GRANT == 0) {
                 call.request(REPLIES_PER_GRANT);
             }
-            if (reply.getIsHearbeat()) {
+            if (reply.getServerReply().getCallId() == NOTICE_ID) {
+                onNoticeReply(reply);
+                return;
+            } else if (reply.getIsHearbeat()) {
                 unansweredProbes.decrementAndGet();
             } else {
                 onEntriesReply(reply);
@@ -299,6 +314,13 @@ final class EntryStream {
             RaftRpcReplyProto header = reply.getServerReply();
             if (header.getReplyId().equals(follower.getId().toByteString())) {
                 senders.replies().replied(peer, header.getCallId(), reply.getTerm());
+            }
+        }
+
+        /** A notice that is lost or refused changes nothing here. The follower is then not quiet, so it gets heartbeats. */
+        private void onNoticeReply(AppendEntriesReplyProto reply) {
+            if (reply.getResult() == AppendResult.SUCCESS && isCurrent() && owner.isRunning()) {
+                owner.getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
             }
         }
 

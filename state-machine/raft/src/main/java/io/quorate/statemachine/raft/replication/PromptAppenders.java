@@ -309,9 +309,10 @@ public final class PromptAppenders implements RpcType {
 
         @Override
         public long getHeartbeatWaitTimeMs() {
-            if (owesCommit()) {
-                return 0;
-            }
+            return owesCommit() ? 0 : millisToHeartbeat();
+        }
+
+        private long millisToHeartbeat() {
             long ratis = super.getHeartbeatWaitTimeMs(); // It is zero if a heartbeat was asked for.
             long wait = Math.min(ratis, pacedHeartbeatWaitMillis());
             long least = ratis == 0 ? 0 : spacing.millis(this::awaitsAnswer);
@@ -338,7 +339,7 @@ public final class PromptAppenders implements RpcType {
             return awaitsCheckpoint() || removal.withholds(getFollower().getNextIndex());
         }
 
-        /** Returns a heartbeat for Ratis to send, or null. Entries go on the {@link EntryStream} instead. */
+        /** Returns a heartbeat for Ratis to send, or null. Entries and notices of commits go on the {@link EntryStream} instead. */
         @Override
         public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
@@ -351,12 +352,23 @@ public final class PromptAppenders implements RpcType {
                 }
                 long committed = Math.min(
                         getRaftLog().getLastCommittedIndex(), getFollower().getNextIndex() - 1);
+                if (notifiedOnStream()) {
+                    notices.tell(committed, true, System.nanoTime());
+                    return null;
+                }
                 AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, true);
                 if (!hasPendingDataRequests()) { // a heartbeat that may overtake entries tells of no commit
                     notices.tell(committed, true, System.nanoTime());
                 }
                 return request;
             }
+        }
+
+        /** A busy shard owes a notice after each burst of entries, which costs less on the stream than as a heartbeat. */
+        private boolean notifiedOnStream() throws RaftLogIOException {
+            return owesCommit()
+                    && millisToHeartbeat() > 0
+                    && stream.notifyOfCommit(super.newAppendEntriesRequest(EntryStream.NOTICE_ID, true));
         }
 
         private void findLostEntries() {
