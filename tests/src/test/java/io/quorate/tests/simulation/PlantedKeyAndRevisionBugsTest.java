@@ -54,6 +54,10 @@ class PlantedKeyAndRevisionBugsTest {
                 TRIM,
                 "aRepeatIsRecognisedByItsSessionOrItsKey",
                 inShard("StoredRepeats", "sessions.remembers(record)", "false")),
+        A_REJECTED_COMMAND_OUTLIVES_ITS_KEY(
+                "io.quorate.tests.tables.CallFormsTest",
+                "aDeclinedCallIsNotAppliedIfItsKeyExpiresAfterTheCheck",
+                inShard("StoredRepeats", "record.keyDigest().isEmpty()", "true")),
         EVERY_RESTORE_JUMPS_ALIKE(
                 NUMBERS,
                 "noVersionIsUsedAgainByTwoRestoresOfOneBackupWhateverTheClockShows",

@@ -23,6 +23,7 @@ import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -134,6 +135,20 @@ class CallFormsTest {
                     .isThrownBy(() -> query(reads.encode(json("{'name':'A'}")).orElseThrow(), shard));
             assertThat(reads.encode(json("{'nam':'a'}"))).isEmpty();
             assertThat(prepare(shard, "Read", "{'name':'A'}").form(false)).isEmpty();
+        }
+    }
+
+    @Test
+    void aDeclinedCallIsNotAppliedIfItsKeyExpiresAfterTheCheck() {
+        try (ShardDriver shard = ShardDriver.of(() -> new TableApplication(SCHEMA), 2)) {
+            String json = "{'name':'A','also':''}";
+            ShardClient keyed = client(shard).idempotent(KEY);
+            append(prepare(shard, "Tag", json), keyed);
+            JsonCall call = formOfTag(shard, false).encode(json(json)).orElseThrow();
+            shard.advanceTimeWithoutTimers(Duration.ofHours(25));
+
+            assertThatExceptionOfType(CallForm.Declined.class).isThrownBy(() -> append(call, keyed));
+            assertThat(append(prepare(shard, "Tag", json), keyed)).isNotEmpty();
         }
     }
 

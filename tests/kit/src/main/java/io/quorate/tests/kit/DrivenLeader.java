@@ -43,6 +43,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Does for one {@link DrivenReplica} what a leader does: it checks commands, keeps the time and the log, and makes the records of timers,
@@ -110,10 +111,6 @@ final class DrivenLeader implements AutoCloseable {
         return replica.machine().versions().applyVersion();
     }
 
-    LogRecord toLog(LogRecord sent) {
-        return Inspectable.recordToLog(replica.unwrapped(), sent, applyVersion());
-    }
-
     /** Returns why a client's command is not logged. It passes on what the application throws, except a rejection. */
     static Optional<Rejected> objection(DrivenReplica replica, Bytes command) {
         try {
@@ -125,16 +122,21 @@ final class DrivenLeader implements AutoCloseable {
         }
     }
 
-    /** Returns the answer to a client's command that is not logged. A repeat passes, so that it gets its first result. */
-    Optional<Rejected> rejection(LogRecord record) {
+    /** Checks a client's command, and has it logged. If the check rejects it, only a repeat is logged, so that it gets its first result. */
+    AppendOutcome submit(LogRecord sent, Function<LogRecord, AppendOutcome> logging) {
+        LogRecord record = Inspectable.recordToLog(replica.unwrapped(), sent, applyVersion());
         Optional<Rejected> objection;
         try {
             objection = objection(replica, record.payload());
         } catch (Exception | Error bug) {
             objection = Optional.of(RequestFailures.rejection(bug));
         }
-        return objection.filter(
-                any -> StoredRepeats.among(List.of(record), replica.store()).isEmpty());
+        if (objection.isEmpty()) {
+            return logging.apply(record);
+        }
+        return StoredRepeats.among(List.of(record), replica.store()).isEmpty()
+                ? objection.get()
+                : StoredRepeats.orObjection(logging.apply(StoredRepeats.onlyAsRepeat(record)), objection.get());
     }
 
     /** Commits a client's command, and returns its outcome with its revision. */

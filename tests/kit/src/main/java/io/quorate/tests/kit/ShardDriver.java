@@ -137,9 +137,7 @@ public final class ShardDriver implements AutoCloseable {
 
     AppendOutcome append(LogRecord sent) {
         checkServing();
-        LogRecord record = leader.toLog(sent);
-        Optional<AppendOutcome> rejected = leader.rejection(record).map(AppendOutcome.class::cast);
-        return rejected.orElseGet(() -> halting(() -> leader.append(record)));
+        return leader.submit(sent, record -> halting(() -> leader.append(record)));
     }
 
     /**

@@ -160,6 +160,7 @@ final class AppendValidation {
         for (Objection objection : objections) {
             PendingAppend append = objection.append();
             if (repeats.contains(append.record())) {
+                append.logOnlyAsRepeat(objection.rejected());
                 known.add(append);
             } else {
                 append.answer(underWay.test(append.record()) ? SEND_AGAIN : objection.rejected());

@@ -1,10 +1,12 @@
 package io.quorate.statemachine.store.batch;
 
 import io.quorate.statemachine.host.AppendListener;
+import io.quorate.statemachine.store.replica.StoredRepeats;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -33,6 +35,7 @@ public final class PendingAppend {
     private final int position;
     private final boolean ordered;
     private volatile boolean rejected;
+    private volatile Optional<AppendOutcome.Rejected> objection = Optional.empty();
     private volatile BooleanSupplier outdated = () -> false;
 
     @SuppressWarnings("unused") // by the field updater
@@ -66,6 +69,12 @@ public final class PendingAppend {
     /** Sets the record that is logged in place of the one that was sent. */
     public void logAs(LogRecord other) {
         record = other;
+    }
+
+    /** Lets the log give this append the answer to an earlier one, or else the leader's objection. */
+    public void logOnlyAsRepeat(AppendOutcome.Rejected otherwise) {
+        record = StoredRepeats.onlyAsRepeat(record);
+        objection = Optional.of(otherwise);
     }
 
     public WriteConcern concern() {
@@ -119,7 +128,8 @@ public final class PendingAppend {
         }
         if (ANSWERED.compareAndSet(this, 0, 1)) {
             try {
-                listener.completed(position, outcome);
+                listener.completed(
+                        position, objection.isEmpty() ? outcome : StoredRepeats.orObjection(outcome, objection.get()));
             } catch (RuntimeException | Error bug) { // of the listener: the thread that applies must not end for it
                 log.error("whoever waits for an append failed to take its outcome, {}", outcome, bug);
             }

@@ -1,10 +1,14 @@
 package io.quorate.statemachine.store.replica;
 
+import io.quorate.statemachine.client.RoutedHandle;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.apply.WriterSessions;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.RejectReason;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -28,5 +32,21 @@ public final class StoredRepeats {
                 .filter(record -> sessions.remembers(record)
                         || answers.admit(record, nowMillis).isPresent())
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns a repeat in a form that is never applied, because its key may expire or be dropped before the record is committed. */
+    public static LogRecord onlyAsRepeat(LogRecord record) {
+        if (record.keyDigest().isEmpty()) {
+            return record;
+        }
+        LogRecord fenced = record.fencedBy(RoutedHandle.ONLY_AS_REPEAT);
+        return record.directCaller().isPresent()
+                ? fenced.calledBy(record.caller())
+                : record.caller().map(fenced::forwardedFor).orElse(fenced);
+    }
+
+    /** Returns the outcome of a record of {@link #onlyAsRepeat}, or the objection to it if it was no repeat after all. */
+    public static AppendOutcome orObjection(AppendOutcome outcome, Rejected objection) {
+        return outcome instanceof Rejected fenced && fenced.reason() == RejectReason.STALE_EPOCH ? objection : outcome;
     }
 }
