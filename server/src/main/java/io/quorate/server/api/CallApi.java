@@ -14,6 +14,7 @@ import io.quorate.tables.wire.CallQuery.Kind;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.ReadUnavailableException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -84,7 +85,17 @@ final class CallApi {
                         .handle((shard, failure) -> failure == null && known.isOf(shard)
                                 ? send(request, withKey(request, shard, call), call)
                                 : CompletableFuture.<HttpReply>failedFuture(new CallForm.Declined()))
-                        .thenCompose(Function.identity())));
+                        .thenCompose(Function.identity())
+                        .whenComplete((reply, failure) -> {
+                            if (failure != null && isUnavailable(Completions.cause(failure))) {
+                                routed.cluster().forms().pause(call);
+                            }
+                        })));
+    }
+
+    private static boolean isUnavailable(Throwable failure) {
+        return failure instanceof ReadUnavailableException
+                || failure instanceof HttpProblem problem && problem.status() == 503;
     }
 
     private static ShardTarget withKey(JsonCall request, ShardTarget shard, HttpCall call) {
@@ -167,7 +178,7 @@ final class CallApi {
     }
 
     private static CompletableFuture<HttpReply> append(JsonCall request, ShardTarget shard, HttpCall call) {
-        return request.append(shard.writer(), DataOptions.concern(shard, call))
+        return request.append(shard.onlyThisGroup().writer(), DataOptions.concern(shard, call))
                 .thenCompose(outcome -> convert(
                         outcome instanceof AppendOutcome.Committed done
                                 ? done.result().value()

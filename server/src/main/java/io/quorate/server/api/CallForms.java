@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The forms of the requests that callers have named, so that a further call needs no trip to a replica before it is sent. A form may be
@@ -19,6 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 final class CallForms {
     /** Only requests that exist get a form, so this limit matters only after many shards were removed. */
     private static final int MAX_FORMS = 10_000;
+
+    private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private record Name(ShardId shardOrRoute, boolean routed, String request) {
         static Name of(HttpCall call, boolean routed) {
@@ -34,6 +37,7 @@ final class CallForms {
     }
 
     private final Map<Name, Known> forms = new ConcurrentHashMap<>();
+    private final Map<Name, Long> pausedAtNanos = new ConcurrentHashMap<>();
 
     /** Returns nothing for a large body, whose check would hold up the shard's other commands. */
     Optional<Known> find(HttpCall call, boolean routed, Kind kind) {
@@ -52,13 +56,28 @@ final class CallForms {
         }
         if (forms.size() >= MAX_FORMS) {
             forms.clear();
+            pausedAtNanos.clear();
         }
         Name name = Name.of(call, shard.route().isPresent());
+        if (pausedAtNanos.computeIfPresent(name, (any, at) -> System.nanoTime() - at < PAUSE_NANOS ? at : null)
+                != null) {
+            return;
+        }
         prepared.form(name.routed())
                 .ifPresentOrElse(
                         form -> forms.merge(
                                 name, new Known(form, Set.of(shard.descriptor().groupId())), CallForms::joined),
                         () -> forms.remove(name));
+    }
+
+    /**
+     * Has the calls of a route's request prepared for a while, because a form has led one to a shard that is unavailable. Its constructor may
+     * change the key to that of a shard which serves.
+     */
+    void pause(HttpCall call) {
+        Name name = Name.of(call, true);
+        pausedAtNanos.put(name, System.nanoTime());
+        forms.remove(name);
     }
 
     private static Known joined(Known earlier, Known later) {

@@ -40,6 +40,11 @@ record ShardTarget(ClusterGateway cluster, ShardDescriptor descriptor, ShardClie
                         .orElse(this);
     }
 
+    /** Returns the shard with a client whose writes do not follow it if it is created again, perhaps with another application. */
+    ShardTarget onlyThisGroup() {
+        return new ShardTarget(cluster, descriptor, ClientWorkers.onlyIn(client, descriptor.groupId()), route);
+    }
+
     ShardId id() {
         return descriptor.shard();
     }

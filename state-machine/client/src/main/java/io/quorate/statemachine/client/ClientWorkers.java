@@ -6,6 +6,7 @@ import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
@@ -30,6 +31,12 @@ public final class ClientWorkers {
     public static ShardClient forwardedFor(ShardClient direct, String caller) {
         DirectShard plain = (DirectShard) direct;
         return new DirectShard(plain.shard(), plain.conditions().forwardedFor(caller));
+    }
+
+    /** Returns a view of a {@link #direct} handle whose appends are rejected if the shard has another consensus group by then. */
+    public static ShardClient onlyIn(ShardClient direct, UUID group) {
+        DirectShard plain = (DirectShard) direct;
+        return new DirectShard(plain.shard(), plain.conditions().onlyIn(group));
     }
 
     /** Call this before a request whose future is to be handed out. It may wait, and returns the refusal if there is no room. */

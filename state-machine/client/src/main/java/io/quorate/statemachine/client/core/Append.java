@@ -96,6 +96,10 @@ public class Append {
         return LogRecord.HEADER_BYTES + conditions.length() + command.length();
     }
 
+    final boolean isMeantFor(UUID group) {
+        return conditions.life().orElse(group).equals(group);
+    }
+
     public final boolean isConditional() {
         return conditions.length() > 0;
     }

@@ -5,6 +5,7 @@ import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogRecord;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * What must hold for an append to become an entry.
@@ -12,21 +13,27 @@ import java.util.Optional;
  * @param fence the leadership during which it may take effect
  * @param key a key that the shard must not know yet
  * @param caller the caller for which a node sends it
+ * @param life the consensus group for which it is meant. Otherwise it follows a shard that is created again
  */
-public record AppendConditions(Optional<FencingToken> fence, Optional<IdempotencyKey> key, Optional<String> caller) {
+public record AppendConditions(
+        Optional<FencingToken> fence, Optional<IdempotencyKey> key, Optional<String> caller, Optional<UUID> life) {
     public static final AppendConditions NONE =
-            new AppendConditions(Optional.empty(), Optional.empty(), Optional.empty());
+            new AppendConditions(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     public AppendConditions with(FencingToken token) {
-        return new AppendConditions(Optional.of(token), key, caller);
+        return new AppendConditions(Optional.of(token), key, caller, life);
     }
 
     public AppendConditions with(IdempotencyKey other) {
-        return new AppendConditions(fence, Optional.of(other), caller);
+        return new AppendConditions(fence, Optional.of(other), caller, life);
     }
 
     public AppendConditions forwardedFor(String name) {
-        return new AppendConditions(fence, key, Optional.of(name));
+        return new AppendConditions(fence, key, Optional.of(name), life);
+    }
+
+    public AppendConditions onlyIn(UUID group) {
+        return new AppendConditions(fence, key, caller, Optional.of(group));
     }
 
     /** Returns the bytes that {@link #addTo} adds. */

@@ -7,6 +7,7 @@ import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.log.WriterId;
 import java.util.ArrayDeque;
@@ -188,7 +189,9 @@ final class WriterBacklog {
         while (!queue.isEmpty() && (queue.peek().isDone() || hasRoom() && message.fits(queue.peek()))) {
             Append next = queue.poll();
             next.setQueued(false);
-            if (!next.isDone()) {
+            if (!next.isDone() && !next.isMeantFor(life)) {
+                end.accept(next, new Rejected(RejectReason.UNAVAILABLE, "the shard was created again; not applied"));
+            } else if (!next.isDone()) {
                 next.encode(life, sessionNumber, writer, ring.next(), ring.lowWater());
                 ring.add(next);
                 message.add(next);

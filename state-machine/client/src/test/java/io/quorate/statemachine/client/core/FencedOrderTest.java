@@ -34,7 +34,7 @@ class FencedOrderTest {
                 EntryKind.USER,
                 Bytes.utf8("a"),
                 Optional.empty(),
-                new AppendConditions(fence, Optional.empty(), Optional.empty()),
+                fence.map(AppendConditions.NONE::with).orElse(AppendConditions.NONE),
                 1);
     }
 }
