@@ -36,7 +36,8 @@ final class RangeScan {
     void run(Bytes from, Optional<Bytes> to, Visitor visitor) throws RocksDBException {
         Bytes end = to.orElse(KeyGaps.END);
         Bytes start = runs.skip(from, sequence);
-        for (int newRuns = 0; isBefore(start, end); newRuns++) {
+        int newRuns = 0;
+        while (isBefore(start, end)) {
             boolean limited = newRuns < MAX_NEW_RUNS;
             try {
                 visit(cursor.between(stored(start), stored(end), limited), start, end, visitor);
@@ -47,8 +48,12 @@ final class RangeScan {
                 }
             }
             Bytes runStart = lastVisited.map(KeyGaps::successor).orElse(from);
-            start = firstKey(runStart, end);
-            runs.found(runStart, start, sequence);
+            Bytes runEnd = firstKey(runStart, end);
+            // A key that was put and then deleted divides a known run. Joining the parts does not count as a new run.
+            boolean joins = isBefore(start, runEnd) && isBefore(runs.nextStart(runStart), runEnd);
+            newRuns += joins ? 0 : 1;
+            runs.found(runStart, runEnd, sequence);
+            start = runEnd;
         }
     }
 

@@ -1,13 +1,14 @@
 package io.quorate.statemachine.rocksdb;
 
-import java.util.Optional;
+import java.util.HashMap;
+import java.util.Map;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
 
 /**
- * One iterator over a snapshot, which successive scans reuse. A new iterator opens one for each sorted run, while RocksDB lets the bounds of an
+ * The iterators over a snapshot, which successive scans reuse. A new iterator opens one for each sorted run, while RocksDB lets the bounds of an
  * existing one change before each seek. It pins the memtables and tables that it reads until it is closed. Not thread-safe.
  */
 final class ScanCursor implements AutoCloseable {
@@ -16,8 +17,7 @@ final class ScanCursor implements AutoCloseable {
 
     private static final int MIN_BOUND_BYTES = 64;
 
-    private record Open(
-            RocksIterator iterator, ReadOptions options, NativeBuffer lower, NativeBuffer upper, boolean limited) {
+    private record Open(RocksIterator iterator, ReadOptions options, NativeBuffer lower, NativeBuffer upper) {
         void close() {
             iterator.close();
             options.close();
@@ -30,7 +30,9 @@ final class ScanCursor implements AutoCloseable {
     private final Snapshot snapshot;
     private final long sequence;
     private final boolean fillsCache;
-    private Optional<Open> open = Optional.empty();
+
+    /** By whether they are limited. A scan changes between the two at each run of dead entries. */
+    private final Map<Boolean, Open> open = new HashMap<>(4);
 
     /** The caller keeps the snapshot until it has closed the cursor. */
     ScanCursor(RocksDB db, Snapshot snapshot, boolean fillsCache) {
@@ -51,14 +53,14 @@ final class ScanCursor implements AutoCloseable {
     /** Returns an iterator between two stored keys. The caller begins with a seek, and does not use it after the next call. */
     RocksIterator between(byte[] lower, byte[] upper, boolean limited) {
         int boundBytes = Math.max(lower.length, upper.length);
-        if (open.isPresent()
-                && open.get().limited() == limited
-                && open.get().upper().bytes().capacity() >= boundBytes) {
-            open.get().lower().sliceOf(lower);
-            open.get().upper().sliceOf(upper);
-            return open.get().iterator();
+        Open old = open.get(limited);
+        if (old != null && old.upper().bytes().capacity() >= boundBytes) {
+            old.lower().sliceOf(lower);
+            old.upper().sliceOf(upper);
+            return old.iterator();
+        } else if (old != null) {
+            open.remove(limited).close();
         }
-        close();
         NativeBuffer from = new NativeBuffer(MIN_BOUND_BYTES + boundBytes);
         NativeBuffer before = new NativeBuffer(MIN_BOUND_BYTES + boundBytes);
         ReadOptions options = new ReadOptions()
@@ -67,14 +69,15 @@ final class ScanCursor implements AutoCloseable {
                 .setIterateLowerBound(from.sliceOf(lower))
                 .setIterateUpperBound(before.sliceOf(upper))
                 .setMaxSkippableInternalKeys(limited ? MAX_DEAD_ENTRIES : 0);
-        open = Optional.of(new Open(db.newIterator(options), options, from, before, limited));
-        return open.get().iterator();
+        RocksIterator iterator = db.newIterator(options);
+        open.put(limited, new Open(iterator, options, from, before));
+        return iterator;
     }
 
-    /** Frees the iterator. A later scan opens a new one. */
+    /** Frees the iterators. A later scan opens new ones. */
     @Override
     public void close() {
-        open.ifPresent(Open::close);
-        open = Optional.empty();
+        open.values().forEach(Open::close);
+        open.clear();
     }
 }

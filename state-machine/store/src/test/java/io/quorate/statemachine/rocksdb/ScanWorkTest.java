@@ -8,21 +8,25 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.store.BatchTransaction;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
+import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.wal.log.Bytes;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Counts the work of short scans in a transaction: the entries that RocksDB steps over, and the bytes that the thread allocates. */
+/** Counts the work of short scans: the entries that RocksDB steps over, and the bytes that the thread allocates. */
 class ScanWorkTest {
     private static final int QUEUES = 8;
 
@@ -67,6 +71,55 @@ class ScanWorkTest {
                 }
             }
         }
+    }
+
+    /** A consumer reads all keys with a query and deletes them, and a write overtakes each of its queries. */
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "50, false"})
+    void theWorkOfAnOvertakenQueryDoesNotGrowWithTheHistory(int keysPerRound, boolean reverse) throws RocksDBException {
+        int rounds = 200;
+        try (RocksDbStateStoreFactory factory =
+                        new RocksDbStateStoreFactory(new RocksDbMemory(32 << 20, 16 << 20, 4 << 20, 2));
+                RocksDB counters = RocksDB.open(directory.resolve("counters").toString());
+                StateStore store = factory.open(directory.resolve("store"), Optional.empty())) {
+            counters.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            PerfContext work = counters.getPerfContext();
+            write(store, scattered(0, 40_000), List.of());
+            write(store, List.of(), scattered(0, 40_000));
+            List<Bytes> pending = List.of();
+            for (int round = 0; round < 2 * rounds; round++) {
+                if (round == rounds) {
+                    work.reset();
+                }
+                List<Bytes> arrived = scattered(40_000 + round * keysPerRound, keysPerRound);
+                try (StateSnapshot snapshot = store.snapshot()) {
+                    write(store, arrived, pending);
+                    List<Bytes> seen = new ArrayList<>();
+                    if (reverse) {
+                        snapshot.view(Keyspace.USER).scanPrefixReverse(utf8("1"), (key, value) -> seen.add(key));
+                    } else {
+                        snapshot.view(Keyspace.USER).scanPrefix(utf8("1"), (key, value) -> seen.add(key));
+                    }
+                    assertThat(seen).containsExactlyInAnyOrderElementsOf(pending);
+                }
+                pending = arrived;
+            }
+            long steps = work.getInternalDeleteSkippedCount() + work.getInternalKeySkippedCount();
+            assertThat(steps / rounds / keysPerRound).as("steps for a key").isBetween(1L, 200L);
+        }
+    }
+
+    private static List<Bytes> scattered(int first, int count) {
+        return LongStream.range(first, first + count)
+                .mapToObj(i -> utf8("" + (1_000_000 + i * 61_813 % 100_003)))
+                .toList();
+    }
+
+    private static void write(StateStore store, List<Bytes> puts, List<Bytes> deletions) {
+        StateBatch batch = new StateBatch();
+        puts.forEach(key -> batch.put(Keyspace.USER, key, Bytes.EMPTY));
+        deletions.forEach(key -> batch.delete(Keyspace.USER, key));
+        store.write(batch, States.position(store.position().index() + 1));
     }
 
     private static Work run(Workload workload, StateStore store, int batchEntries, PerfContext counters) {
