@@ -78,7 +78,7 @@ final class RowQueries {
 
     private RawPage find(int limit) {
         List<RawRow> rows = new ArrayList<>();
-        step((key, row) -> {
+        step(true, (key, row) -> {
             rows.add(new RawRow(StoreKeys.tail(key, span.prefix().length()), row));
             answerBytes += key.length() + row.length();
             return rows.size() < limit && answerBytes < MAX_PAGE_BYTES;
@@ -88,7 +88,7 @@ final class RowQueries {
 
     private RowQuery.Counted count(Optional<Integer> field) {
         Map<Bytes, long[]> counts = new HashMap<>();
-        step((key, row) -> {
+        step(field.isPresent() || !conditions.isEmpty(), (key, row) -> {
             Bytes value = field.isPresent() ? element(row, field.get()) : Bytes.EMPTY;
             long[] count = counts.get(value);
             if (count == null) {
@@ -104,14 +104,20 @@ final class RowQueries {
         return new RowQuery.Counted(groups, next);
     }
 
-    /** Visits the matching rows, until the visitor returns false or the step has read enough. The keys of other shards count as read. */
-    private void step(StateView.Visitor visitor) {
+    /**
+     * Visits the matching rows, until the visitor returns false or the step has read enough. The keys of other shards count as read.
+     *
+     * @param readsFields false if neither the visitor nor a condition does, which saves a lookup for each entry of an index
+     */
+    private void step(boolean readsFields, StateView.Visitor visitor) {
         view.scan(span.from(), Optional.of(span.to()), (key, value) -> {
             boolean wanted = true;
             int rowKey = span.rowKeyOffset(key);
             readBytes += key.length() + value.length();
             if (view.owns(RoutingKeys.of(key, rowKey))) {
-                Bytes row = stored.computed(span.indexFields() == 0 ? value : load(StoreKeys.tail(key, rowKey)));
+                Bytes row = readsFields
+                        ? stored.computed(span.indexFields() == 0 ? value : load(StoreKeys.tail(key, rowKey)))
+                        : Bytes.EMPTY;
                 wanted = !matches(row) || visitor.visit(key, row);
             }
             if (!wanted || ++readKeys == MAX_STEP_KEYS || readBytes >= MAX_STEP_BYTES) {

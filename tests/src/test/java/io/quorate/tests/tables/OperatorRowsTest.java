@@ -128,6 +128,20 @@ class OperatorRowsTest {
     }
 
     @Test
+    void aCountInAnIndexReadsRowsOnlyIfItNeedsAField() {
+        for (int shop = 0; shop < 10; shop++) {
+            add("s" + shop, 0, 10, "n".repeat(90_000));
+        }
+        Rows rows = Rows.open(shards);
+        int start = shards.rounds;
+
+        assertThat(rows.count(index("by-bin"), Optional.empty()).count()).isEqualTo(100);
+        assertThat(shards.rounds).as("the entries fit one step").isEqualTo(start + 1);
+        assertThat(rows.count(index("by-bin"), Optional.of("shop")).groups()).hasSize(10);
+        assertThat(shards.rounds).as("the rows take two steps").isEqualTo(start + 3);
+    }
+
+    @Test
     void aBadSelectionIsNamed() {
         add("x", 0, 1001, "");
         assertChangesNothing(Reason.BAD_INPUT, "no field \"cost\"", () -> count(where("cost", "1")));
