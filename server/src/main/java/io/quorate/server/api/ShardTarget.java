@@ -5,7 +5,6 @@ import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpRoute;
 import io.quorate.statemachine.access.CallerNames;
 import io.quorate.statemachine.client.ClientWorkers;
-import io.quorate.statemachine.client.RoutedHandle;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.logapp.LogApplication;
@@ -13,6 +12,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.log.IdempotencyKey;
+import io.quorate.wal.log.LogRecord;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -74,7 +74,7 @@ record ShardTarget(ClusterGateway cluster, ShardDescriptor descriptor, ShardClie
 
     /** Returns the shard with a client whose writes are never applied, but get the answer to their idempotency key. */
     ShardTarget onlyForRepeats() {
-        return new ShardTarget(cluster, descriptor, client.fenced(RoutedHandle.ONLY_AS_REPEAT), route);
+        return new ShardTarget(cluster, descriptor, client.fenced(LogRecord.ONLY_AS_REPEAT), route);
     }
 
     ShardTarget requireKv() {

@@ -40,6 +40,13 @@ import java.util.UUID;
 public final class LogRecord {
     public static final int HEADER_BYTES = 32;
 
+    /**
+     * No leadership has this token, because timelines count from 1. A shard looks up an append's idempotency key before it checks the
+     * fence, so an append with both gets the answer of its first attempt if there was one, and is never applied otherwise.
+     */
+    @Internal
+    public static final FencingToken ONLY_AS_REPEAT = new FencingToken(new UUID(0, 0), 0, 0);
+
     /** The bytes that {@link #fencedBy} adds. */
     public static final int FENCE_BYTES = 28;
 

@@ -12,6 +12,7 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.IdempotencyKey;
+import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
@@ -35,7 +36,7 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
         implements RoutedHandle {
     private static final long SHORTEST_NANOS = 1_000_000;
 
-    /** The answers of a shard that does not know an append which was sent {@link #ONLY_AS_REPEAT}. */
+    /** The answers of a shard that does not know an append which was sent {@link LogRecord#ONLY_AS_REPEAT}. */
     private static final Set<RejectReason> NO_REPEAT = Set.of(RejectReason.STALE_EPOCH, RejectReason.WRONG_SHARD);
 
     /** The refusals of a shard that may be handing its keys over. The request was certainly not logged. */
@@ -232,7 +233,7 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
         CompletableFuture<T> answer;
         try {
             ShardClient shard = ClientWorkers.direct(router.client(), owners.get(0));
-            answer = request.send().to(divided ? shard.fenced(ONLY_AS_REPEAT) : shard, request.left());
+            answer = request.send().to(divided ? shard.fenced(LogRecord.ONLY_AS_REPEAT) : shard, request.left());
         } catch (IllegalStateException closed) {
             return CompletableFuture.failedFuture(
                     new ReadUnavailableException(RejectReason.UNAVAILABLE, closed.getMessage()));

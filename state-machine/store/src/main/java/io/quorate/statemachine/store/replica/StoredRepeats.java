@@ -1,6 +1,5 @@
 package io.quorate.statemachine.store.replica;
 
-import io.quorate.statemachine.client.RoutedHandle;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.wal.apply.SessionLimits;
@@ -39,7 +38,7 @@ public final class StoredRepeats {
         if (record.keyDigest().isEmpty()) {
             return record;
         }
-        LogRecord fenced = record.fencedBy(RoutedHandle.ONLY_AS_REPEAT);
+        LogRecord fenced = record.fencedBy(LogRecord.ONLY_AS_REPEAT);
         return record.directCaller().isPresent()
                 ? fenced.calledBy(record.caller())
                 : record.caller().map(fenced::forwardedFor).orElse(fenced);
