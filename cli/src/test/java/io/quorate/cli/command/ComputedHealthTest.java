@@ -19,6 +19,7 @@ import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -302,6 +303,7 @@ class ComputedHealthTest {
     private void rot(int node) throws IOException {
         byte[] bytes = Files.readAllBytes(chunk(node));
         bytes[1000] ^= 1;
-        Files.write(chunk(node), bytes);
+        // The file is not truncated, or the leader could find it short and rebuild it.
+        Files.write(chunk(node), bytes, StandardOpenOption.WRITE);
     }
 }

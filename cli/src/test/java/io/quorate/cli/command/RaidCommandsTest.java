@@ -21,6 +21,7 @@ import io.quorate.wal.stripe.store.NewObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -197,7 +198,8 @@ class RaidCommandsTest {
         }
         byte[] bytes = Files.readAllBytes(chunks.get(0));
         bytes[70_000] ^= 1;
-        Files.write(chunks.get(0), bytes);
+        // The file is not truncated, or the leader could find it short and rebuild it.
+        Files.write(chunks.get(0), bytes, StandardOpenOption.WRITE);
         assertReadable();
         JsonNode scrubbed = json(ExitCode.OK, "scrub orders");
         assertThat(scrubbed.path("repaired").asInt()).isEqualTo(1);
