@@ -179,9 +179,11 @@ final class PaxosGroup implements ConsensusGroup {
         if (message instanceof Message.Standing standing && standing.supports() && !guard.mayElect(engine.self())) {
             return Optional.of(new Message.Standing(standing.promised(), standing.committed(), false));
         }
-        boolean refused = guard.hasForked(from)
-                || message instanceof Message.Prepare && !guard.mayElect(from)
-                || message instanceof Message.Promise && !guard.mayElect(engine.self());
+        boolean refused = guard.hasForked(from) || message instanceof Message.Prepare && !guard.mayElect(from);
+        if (!refused && message instanceof Message.Promise promise && !guard.mayElect(engine.self())) {
+            // The candidacy must end, because the voters wait for a candidate as long as it asks them.
+            return Optional.of(new Message.Rejected(promise.ballot(), promise.ballot(), promise.committed()));
+        }
         return refused
                 ? Optional.empty()
                 : Optional.of(message instanceof Message.Fetched page ? room.screen(page) : message);

@@ -54,6 +54,9 @@ final class LinkedEngines implements AutoCloseable {
     /** Long, so that a busy machine rarely causes an election. Set it before the first node starts. */
     volatile Duration electionTimeout = Duration.ofMillis(1500);
 
+    /** Empty if it is the election timeout. Set it before the first node starts. */
+    volatile Optional<Duration> pace = Optional.empty();
+
     private final Path root;
     private final Map<String, Node> running = new ConcurrentHashMap<>();
     private final ExecutorService network = Executors.newSingleThreadExecutor();
@@ -180,6 +183,11 @@ final class LinkedEngines implements AutoCloseable {
         @Override
         public Duration electionTimeout() {
             return electionTimeout;
+        }
+
+        @Override
+        public Duration pace() {
+            return pace.orElse(electionTimeout);
         }
 
         @Override

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.paxos.core.Message;
 import io.quorate.paxos.engine.LinkedEngines.Node;
 import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ConsensusEngine.Start;
 import io.quorate.wal.engine.ConsensusGroup.Status;
+import io.quorate.wal.engine.LogGuard;
 import io.quorate.wal.io.SimulatedDisk;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.transfer.CheckpointRequest;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -100,6 +104,36 @@ class PaxosEngineLimitsTest {
         // Like a node, the test tries again until the queue has room.
         await().ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> node.engine.open(late, Start.JOIN));
         await().until(() -> node.replica(late).group.leader().isPresent());
+    }
+
+    @Test
+    void aCandidateThatLearnsThatItMayNotLeadLetsTheOthersElect() throws IOException {
+        nodes.electionTimeout = Duration.ofMinutes(10); // No candidacy ends because it has stalled.
+        nodes.pace = Optional.of(Duration.ofMillis(100));
+        AtomicBoolean prepared = new AtomicBoolean();
+        nodes.passes = packet -> {
+            if (packet.items().stream().anyMatch(item -> item.message() instanceof Message.Prepare)) {
+                prepared.set(true);
+            }
+            return true;
+        };
+        List<Peer> peers = List.of(FIRST, LinkedEngines.peer(2), LinkedEngines.peer(3));
+        Node[] members = {nodes.start(FIRST), nodes.start(peers.get(1)), nodes.start(peers.get(2))};
+        for (Node node : members) {
+            // Only the first node may campaign until it has sent a prepare, and only the others after that.
+            node.attached = replica -> replica.guard = new LogGuard() {
+                @Override
+                public boolean mayElect(PeerId candidate) {
+                    return !candidate.equals(node.self()) || candidate.equals(FIRST.id()) != prepared.get();
+                }
+            };
+        }
+        ShardDescriptor shard = LinkedEngines.shard("guarded", peers);
+
+        RecordingReplica leader = open(shard, members);
+
+        assertThat(leader).isNotSameAs(members[0].replica(shard));
+        assertThat(members[0].replica(shard).hasLed).isFalse();
     }
 
     @Test

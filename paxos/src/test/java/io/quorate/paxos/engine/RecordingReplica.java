@@ -3,6 +3,7 @@ package io.quorate.paxos.engine;
 import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.GroupListener;
+import io.quorate.wal.engine.LogGuard;
 import io.quorate.wal.engine.Proposal;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.DurableFiles;
@@ -25,6 +26,8 @@ final class RecordingReplica implements GroupListener {
     final CompletableFuture<Throwable> logFailure = new CompletableFuture<>();
     /** May block; false halts the replica. */
     volatile Predicate<String> applies = text -> true;
+
+    volatile LogGuard guard = LogGuard.NONE;
 
     volatile boolean failsToInstall;
     /** Runs at the beginning of a restore, and may block. */
@@ -95,6 +98,11 @@ final class RecordingReplica implements GroupListener {
         Files.createDirectories(directory);
         Bytes state = Bytes.utf8(epoch + "\n" + index + "\n" + String.join("\n", texts));
         DurableFiles.replace(directory.resolve("state"), state.buffer());
+    }
+
+    @Override
+    public LogGuard guard() {
+        return guard;
     }
 
     @Override
