@@ -25,7 +25,7 @@
         <dependency><groupId>io.quorate</groupId><artifactId>quorate-client</artifactId><type>test-jar</type></dependency>
       </dependencies>
     </profile>
-    <!-- The oldest and newest supported version of RocksDB and an unsupported one, for RocksDbVersionsTest. -->
+    <!-- An unsupported version of RocksDB, the oldest supported one, and that of Quorate 0.8, for RocksDbVersionsTest. -->
     <profile>
       <id>release</id>
       <build>
@@ -43,7 +43,7 @@
                   <artifactItems>
                     <artifactItem><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>7.10.2</version></artifactItem>
                     <artifactItem><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>8.8.1</version></artifactItem>
-                    <artifactItem><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>11.14.0</version></artifactItem>
+                    <artifactItem><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>10.10.1</version></artifactItem>
                   </artifactItems>
                 </configuration>
               </execution>

@@ -16,13 +16,13 @@ die() {
     exit "$status"
 }
 
-# Sets $java, its $home, its $major version, and the $access options that it needs.
+# Sets $java and its $home, and refuses a version that is too old.
 find_java() {
     if [ -n "${JAVA_HOME:-}" ]; then
         java=$JAVA_HOME/bin/java
-        [ -x "$java" ] || die 2 "JAVA_HOME is $JAVA_HOME, which has no bin/java: point it at Java 17 or newer"
+        [ -x "$java" ] || die 2 "JAVA_HOME is $JAVA_HOME, which has no bin/java: point it at Java 25 or newer"
     else
-        java=$(command -v java) || die 2 "no java on the PATH and no JAVA_HOME: install Java 17 or newer"
+        java=$(command -v java) || die 2 "no java on the PATH and no JAVA_HOME: install Java 25 or newer"
     fi
     # A JDK says its version in a file, which is faster to read than to start it.
     home=${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$java")")")}
@@ -35,12 +35,12 @@ find_java() {
     fi
     major=${version#1.}
     major=${major%%[!0-9]*}
-    [ -n "$major" ] || die 2 "$java does not tell its version: Java 17 or newer is needed"
-    [ "$major" -ge 17 ] || die 2 "$java is Java $version: 17 or newer is needed, set JAVA_HOME to one"
-    # Without these options, Java 24 and newer warn about Ratis' network library at each start. An AOT cache must be made with them.
-    access=
-    [ "$major" -lt 24 ] || access='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
+    [ -n "$major" ] || die 2 "$java does not tell its version: Java 25 or newer is needed"
+    [ "$major" -ge 25 ] || die 2 "$java is Java $version: 25 or newer is needed, set JAVA_HOME to one"
 }
+
+# Without these options, Java warns about RocksDB and Ratis' network library at each start. An AOT cache must be made with them.
+access='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
 
 # The JVM reads the first of these before its command line, so the launcher's options would override them.
 early_options=" ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}"
@@ -103,13 +103,13 @@ watch_steps() {
     kill -9 "$1"
 }
 
-# Runs a small cluster from the installation $1, and writes the classes that it loads to the file $archive in it: quorate.jsa (class
-# data sharing), or from Java 25 on quorate.aot (an AOT cache, which also holds profiles for the compilers).
+# Runs a small cluster from the installation $1, and writes the classes that it loads to the file $archive in it: quorate.aot (an AOT
+# cache, which also holds profiles for the compilers), or on request quorate.jsa (class data sharing).
 # Progress goes to descriptor 3. The file is replaced by a rename, because running nodes have it mapped.
 archive_classes() {
     installation=$1
     scratch=$installation/rehearsal
-    if [ "$major" -ge 25 ] && [ "${QUORATE_ARCHIVE:-}" != classes ]; then
+    if [ "${QUORATE_ARCHIVE:-}" != classes ]; then
         archive=quorate.aot
         # Cached adapters are machine code for this processor, and a container image may run on another one.
         set -- -XX:AOTCacheOutput="$scratch/$archive" -Xmx512m -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
@@ -142,7 +142,7 @@ has_aot_cache() {
     case $user_options in
         *-Xshare:* | *SharedArchive* | *ArchiveClasses* | *ClassList* | *-XX:AOT*) return 1 ;;
     esac
-    ! names_option_file "$user_options" && [ "$major" -ge 25 ] && [ -s "$1/quorate.aot" ]
+    ! names_option_file "$user_options" && [ -s "$1/quorate.aot" ]
 }
 
 # Succeeds if the installation $1 has a class archive, and the user has not set up class data sharing in another way.

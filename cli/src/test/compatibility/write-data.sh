@@ -39,7 +39,7 @@ done
 
 # The nodes need the merge function on their class path, and the applications in a jar of their own.
 tests=$here/../java/io/quorate/cli/compatibility
-"${bin}javac" --release 17 -proc:none -cp "$jar" -d "$work/writer" "$@" "$here/../programs/AccountBook.java" \
+"${bin}javac" -proc:none -cp "$jar" -d "$work/writer" "$@" "$here/../programs/AccountBook.java" \
     "$tests/DataProbe.java" "$tests/LetterUnion.java" "$tests/LogDigest.java"
 mkdir -p "$work/tally/META-INF/services" "$work/tally/fixture"
 services=$work/tally/META-INF/services/io.quorate.statemachine.app.Application

@@ -12,11 +12,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Properties;
-import org.gaul.s3proxy.AuthenticationType;
 import org.gaul.s3proxy.S3Proxy;
-import org.jclouds.ContextBuilder;
-import org.jclouds.blobstore.BlobStoreContext;
+import org.gaul.s3proxy.auth.AuthenticationType;
+import org.gaul.s3proxy.blobstore.BlobStore;
+import org.gaul.s3proxy.nio2blob.FilesystemNio2BlobStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,19 +29,14 @@ class S3ArchiveStoreTest {
     private Path directory;
 
     private S3Proxy server;
-    private BlobStoreContext files;
+    private BlobStore files;
 
     @BeforeEach
     void start() throws Exception {
-        Properties settings = new Properties();
-        settings.setProperty("jclouds.filesystem.basedir", directory.toString());
-        files = ContextBuilder.newBuilder("filesystem-nio2")
-                .credentials("x", "x")
-                .overrides(settings)
-                .build(BlobStoreContext.class);
-        files.getBlobStore().createContainerInLocation(null, "bucket");
+        files = new FilesystemNio2BlobStore(directory.toString());
+        files.createContainer("bucket");
         server = S3Proxy.builder()
-                .blobStore(files.getBlobStore())
+                .blobStore(files)
                 .endpoint(URI.create("http://127.0.0.1:0"))
                 .awsAuthentication(AuthenticationType.AWS_V4, USER.accessKey(), USER.secretKey())
                 .build();

@@ -94,7 +94,7 @@ class LauncherTest {
         assertThat(first.status()).isZero();
         Path build = root.resolve("target/dist/1");
         assertThat(build.resolve("rehearsal")).doesNotExist();
-        assertThat(build.resolve(Runtime.version().feature() < 25 ? "quorate.jsa" : "quorate.aot"))
+        assertThat(build.resolve("quorate.aot"))
                 .as(() -> text(root.resolve("target/dist/rehearsal.log")))
                 .isNotEmptyFile();
         assertThat(launch("--version").out()).isEqualTo(first.out());
@@ -163,7 +163,7 @@ class LauncherTest {
         assertThat(second.err()).isEmpty();
 
         Path recording = Files.createDirectories(temp.resolve("recording jdk/bin"));
-        Files.writeString(recording.getParent().resolve("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(recording.getParent().resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
         executable(Files.writeString(recording.resolve("java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n"));
         environment.put("JAVA_HOME", recording.getParent().toString());
         assertThat(launch("--version").out().lines()).contains("-XX:SharedArchiveFile=" + archive, "-Xshare:auto");
@@ -177,7 +177,7 @@ class LauncherTest {
     void aNodeWithFewCoresLimitsInliningUnlessTheUserHasChosen() throws Exception {
         launch("--version");
         Path bin = Files.createDirectories(temp.resolve("jdk/bin"));
-        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"25.0.3\"\n");
         executable(Files.writeString(bin.resolve("java"), "#!/bin/sh\necho \"$@\"\n"));
         executable(Files.writeString(bin.resolve("nproc"), "#!/bin/sh\necho $CORES\n"));
         environment.put("JAVA_HOME", bin.getParent().toString());
@@ -205,7 +205,7 @@ class LauncherTest {
     void mallocArenasAreLimitedUnlessTheUserSetsALimit() throws Exception {
         launch("--version");
         Path bin = Files.createDirectories(temp.resolve("jdk/bin"));
-        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"25.0.3\"\n");
         executable(Files.writeString(bin.resolve("java"), "#!/bin/sh\necho \"$MALLOC_ARENA_MAX\"\n"));
         environment.put("JAVA_HOME", bin.getParent().toString());
         assertThat(launch("node").out().lines()).containsExactly("4");
@@ -245,7 +245,7 @@ class LauncherTest {
     void theCommandIsToldWhereTheSourceTreeLies() throws Exception {
         launch("--version");
         Path telling = Files.createDirectories(temp.resolve("telling jdk/bin"));
-        Files.writeString(telling.getParent().resolve("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(telling.getParent().resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
         executable(Files.writeString(telling.resolve("java"), "#!/bin/sh\nprintf '%s\\n' \"$QUORATE_HOME\"\n"));
         environment.put("JAVA_HOME", telling.getParent().toString());
         Path link = Files.createSymbolicLink(temp.resolve("q"), root.resolve("quorate"));
@@ -273,14 +273,14 @@ class LauncherTest {
     }
 
     @Test
-    void aJavaOlderThan17IsRefused() throws Exception {
-        Path old = Files.createDirectories(temp.resolve("jdk 11/bin"));
-        Files.writeString(old.getParent().resolve("release"), "JAVA_VERSION=\"11.0.2\"\n");
+    void aJavaOlderThan25IsRefused() throws Exception {
+        Path old = Files.createDirectories(temp.resolve("jdk 21/bin"));
+        Files.writeString(old.getParent().resolve("release"), "JAVA_VERSION=\"21.0.2\"\n");
         executable(Files.writeString(old.resolve("java"), "#!/bin/sh\nexit 1\n"));
         environment.put("JAVA_HOME", old.getParent().toString());
         CommandRun run = launch("--version");
         assertThat(run.status()).isEqualTo(ExitCode.USAGE.status());
-        assertThat(run.err()).contains("is Java 11.0.2: 17 or newer is needed");
+        assertThat(run.err()).contains("is Java 21.0.2: 25 or newer is needed");
         assertThat(builds()).isZero();
     }
 
@@ -308,13 +308,14 @@ class LauncherTest {
         Path home = temp.toRealPath().resolve("unpacked");
         run(Path.of("cp"), "-R", Path.of("src/dist").toAbsolutePath().toString(), home.toString());
         Path bin = Files.createDirectories(temp.resolve("recording jre/bin"));
-        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"25.0.3\"\n");
         executable(Files.writeString(bin.resolve("java"), """
                 #!/bin/sh
                 printf '%s\\n' "$@"
                 case $1 in -XX:ArchiveClassesAtExit=*) echo "classes$FAIL$QUORATE_TLS_CA" >"${1#*=}"; exit ${FAIL:-0} ;; esac
                 """));
         environment.put("JAVA_HOME", bin.getParent().toString());
+        environment.put("QUORATE_ARCHIVE", "classes");
         environment.put("QUORATE_TLS_CA", "must not reach the rehearsal");
         Path link = Files.createSymbolicLink(temp.resolve("link"), home.resolve("bin/quorate"));
         String option = "-XX:SharedArchiveFile=" + home.resolve("quorate.jsa");
@@ -332,11 +333,11 @@ class LauncherTest {
     }
 
     @Test
-    void java25GetsAnAotCacheWhereItCanStartWithOne() throws Exception {
+    void javaGetsAnAotCacheWhereItCanStartWithOne() throws Exception {
         Path home = temp.toRealPath().resolve("unpacked");
         run(Path.of("cp"), "-R", Path.of("src/dist").toAbsolutePath().toString(), home.toString());
         Path bin = Files.createDirectories(temp.resolve("recording jre/bin"));
-        Path release = Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"25.0.3\"\n");
+        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"25.0.3\"\n");
         executable(Files.writeString(bin.resolve("java"), """
                 #!/bin/sh
                 echo "$@"
@@ -358,10 +359,7 @@ class LauncherTest {
         environment.put("QUORATE_JAVA_OPTS", "@options");
         assertThat(run(quorate, "node").out()).contains("-jar").doesNotContain(cache);
         environment.remove("QUORATE_JAVA_OPTS");
-        Files.writeString(release, "JAVA_VERSION=\"21\"\n");
-        assertThat(run(quorate, "node").out()).contains("-jar").doesNotContain(cache);
 
-        Files.writeString(release, "JAVA_VERSION=\"25.0.3\"\n");
         environment.put("QUORATE_ARCHIVE", "classes");
         run(home.resolve("bin/quorate-optimize"));
         assertThat(run(quorate, "node").out()).contains("SharedArchiveFile").doesNotContain(cache);
@@ -391,7 +389,7 @@ class LauncherTest {
     @Test
     void theRehearsalIsEndedOnlyWhenItsStepsStop() throws Exception {
         Path bin = Files.createDirectories(temp.resolve("jdk/bin"));
-        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"25.0.3\"\n");
         executable(Files.writeString(bin.resolve("javac"), "#!/bin/sh\n"));
         executable(Files.writeString(
                 bin.resolve("java"), "#!/bin/sh\ncase \"$*\" in *Rehearsal*) exec /bin/sleep 600 ;; esac\n"));

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A Raft primary on node a and its Paxos standby on node b are moved, removed and restored, and must never both end up writable. */
 @Tag("integration")
 class LineageTest {
+    private static final ConditionFactory WAIT = await().atMost(LocalCluster.TIMEOUT);
+
     private final List<String> addresses = LocalCluster.freeAddresses(4);
     private final String atA = " --server " + addresses.get(0);
     private final String atB = " --server " + addresses.get(1);
@@ -118,8 +121,7 @@ class LineageTest {
         nodes.run("topology apply " + Files.writeString(route, "routes: {r: none}") + " --yes" + atB);
         nodes.run("shards remove s-a --yes" + atB);
         nodes.run("standby create s-a --replicas 1" + atB);
-        await().atMost(LocalCluster.TIMEOUT)
-                .until(() -> nodes.run("standby list s" + atB).contains("its data is outdated"));
+        WAIT.until(() -> nodes.run("standby list s" + atB).contains("its data is outdated"));
         assertThat(nodes.replica("b", "s-a").orElseThrow().status().applied().value())
                 .isZero();
     }
@@ -207,8 +209,7 @@ class LineageTest {
         nodes.run(restore + " --only s" + atA);
 
         assertThat(standing("b").guard()).isEqualTo(ShardGuard.ABSENT);
-        await().atMost(LocalCluster.TIMEOUT)
-                .until(() -> nodes.attempt("status" + atB).out().contains("standby_idle"));
+        WAIT.until(() -> nodes.attempt("status" + atB).out().contains("standby_idle"));
         assertThat(standing("b").standby()).isTrue();
         nodes.run("kv put s second written" + atA);
         giveUpTheStandby(atA);
@@ -239,10 +240,9 @@ class LineageTest {
         nodes.run("kv put s second written" + atA);
         giveUpTheStandby(atA);
         start("b");
-        await().atMost(LocalCluster.TIMEOUT)
-                .until(() -> standing("b").history().life() > 0
-                        && standing("b").guard().isAbsent()
-                        && nodes.replica("b", "s").orElseThrow().status().leads());
+        WAIT.until(() -> standing("b").history().life() > 0
+                && standing("b").guard().isAbsent()
+                && nodes.replica("b", "s").orElseThrow().status().leads());
         assertThat(standing("b").standby()).isTrue();
     }
 
@@ -308,11 +308,10 @@ class LineageTest {
         start("a");
 
         for (String at : List.of(atA, atC)) {
-            await().atMost(LocalCluster.TIMEOUT)
-                    .untilAsserted(() -> assertThat(nodes.attempt("status" + at).out())
-                            .contains("two_sides", "also takes writes")
-                            .contains("shard s of", "shard plain of", "shard archived of", "shard snapped of")
-                            .doesNotContain("shard drill of", "shard tested of"));
+            WAIT.untilAsserted(() -> assertThat(nodes.attempt("status" + at).out())
+                    .contains("two_sides", "also takes writes")
+                    .contains("shard s of", "shard plain of", "shard archived of", "shard snapped of")
+                    .doesNotContain("shard drill of", "shard tested of"));
         }
         nodes.run("kv put plain outdated written" + atA);
         for (String shard : List.of("plain", "archived", "snapped")) {
@@ -342,7 +341,7 @@ class LineageTest {
         nodes.run("standby demote s-a --yes" + atA);
         nodes.run("standby demote s-b --yes" + atA);
         nodes.eventually("status" + atC);
-        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(nodes.run("losses list" + atA))
+        WAIT.untilAsserted(() -> assertThat(nodes.run("losses list" + atA))
                 .contains("plain-", "archived-", "s-a-", "s-b-")
                 .doesNotContain("drill-"));
         awaitFinding("may have writes which that side lacks", "losses acknowledge", atA);
@@ -353,9 +352,7 @@ class LineageTest {
         Path place = directory.resolve("archive-" + shard);
         nodes.run("kv put " + shard + " archived written" + atA);
         nodes.run("archive start " + shard + " " + place + atA);
-        await().atMost(LocalCluster.TIMEOUT)
-                .until(() ->
-                        CommandRun.of("archive", "verify", place.toString()).status() == 0);
+        WAIT.until(() -> CommandRun.of("archive", "verify", place.toString()).status() == 0);
         Lsn end = Archive.find(new DirectoryArchiveStore(place))
                 .orElseThrow()
                 .manifest()
@@ -435,9 +432,9 @@ class LineageTest {
     }
 
     private void awaitLineage(String node, String text) {
-        await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().until(() -> Files.readString(
-                        directory.resolve(node + "/LINEAGE"))
-                .contains(text));
+        WAIT.ignoreExceptions()
+                .until(() ->
+                        Files.readString(directory.resolve(node + "/LINEAGE")).contains(text));
     }
 
     @Test
@@ -480,8 +477,7 @@ class LineageTest {
     }
 
     private void awaitFinding(String text, String action, String at) {
-        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                        nodes.attempt("status --json" + at).out())
+        WAIT.untilAsserted(() -> assertThat(nodes.attempt("status --json" + at).out())
                 .contains(text)
                 .containsPattern('"' + action.replace(" ", "\",\\s*\"") + '"'));
     }
@@ -495,6 +491,6 @@ class LineageTest {
     }
 
     private void awaitStandby(String node) {
-        await().atMost(LocalCluster.TIMEOUT).until(() -> standing(node).fork().isPresent());
+        WAIT.until(() -> standing(node).fork().isPresent());
     }
 }

@@ -6,15 +6,10 @@ import io.quorate.cli.manual.ManualPage;
 import io.quorate.cli.process.FreePorts;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +23,6 @@ class ReadmeProgramTest {
     private static final ManualPage HOSTING = ManualPage.of("docs/hosting.md");
     private static final String EMBED = "## Write a service";
     private static final String MODULE_PATH = "### The module path";
-    private static final int NEWEST_JAVA = 25;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -59,38 +53,28 @@ class ReadmeProgramTest {
     }
 
     @Test
-    void itRunsOnTheNewestJavaWithoutAWarningOfTheJvm() throws Exception {
-        Path jdk = newestJdk();
-        assertThat(featureVersion(jdk))
-                .as("the version of %s; QUORATE_NEWEST_JDK names another JDK", jdk)
-                .isGreaterThanOrEqualTo(NEWEST_JAVA);
-        Matcher options = Pattern.compile("`([^`]*)` \\| On Java 24 and newer").matcher(HOSTING.text());
-        assertThat(options.find()).as("the manual has options for new versions").isTrue();
+    void itRunsWithoutAWarningOfTheJvm() throws Exception {
         Files.writeString(directory.resolve("Tally.java"), program);
-        String command = README.blocks(EMBED, "sh").get(0).replaceFirst("mvn .*\njava", "java " + options.group(1));
+        String command = README.blocks(EMBED, "sh").get(0).replaceFirst("mvn .*\n", "");
 
-        run(jdk, "javac -cp 'target/dependency/*' -d target/classes Tally.java");
+        run("javac -cp 'target/dependency/*' -d target/classes Tally.java");
 
-        assertThat(run(jdk, command)).contains("apples: 1").doesNotContain("WARNING", "VM warning");
-        assertThat(run(jdk, command)).contains("apples: 2").doesNotContain("WARNING", "VM warning");
+        assertThat(run(command)).contains("apples: 1").doesNotContain("WARNING", "VM warning");
+        assertThat(run(command)).contains("apples: 2").doesNotContain("WARNING", "VM warning");
     }
 
     @Test
     void itRunsOnTheModulePath() throws Exception {
-        Path jdk = Path.of(System.getProperty("java.home"));
         Files.writeString(directory.resolve("Tally.java"), "package com.example;\n" + program);
         Files.writeString(
                 directory.resolve("module-info.java"),
                 HOSTING.blocks(MODULE_PATH, "java").get(0));
         String command = HOSTING.blocks(MODULE_PATH, "sh").get(0);
 
-        run(
-                jdk,
-                command.replaceFirst("--add-modules .*", "-d target/classes *.java")
-                        .replace("java -p", "javac -p"));
+        run(command.replaceFirst("--add-modules .*", "-d target/classes *.java").replace("java -p", "javac -p"));
 
-        assertThat(run(jdk, command)).contains("apples: 1");
-        assertThat(run(jdk, command)).contains("apples: 2");
+        assertThat(run(command)).contains("apples: 1");
+        assertThat(run(command)).contains("apples: 2");
     }
 
     private void addJar(String module, String name) throws IOException {
@@ -104,32 +88,8 @@ class ReadmeProgramTest {
         Files.createSymbolicLink(dependencies.resolve(jar.getFileName()), jar.toAbsolutePath());
     }
 
-    private String run(Path jdk, String script) throws IOException, InterruptedException {
-        String path = jdk.resolve("bin") + File.pathSeparator + System.getenv("PATH");
+    private String run(String script) throws IOException, InterruptedException {
+        String path = Path.of(System.getProperty("java.home"), "bin") + File.pathSeparator + System.getenv("PATH");
         return new Tools(directory, Map.of("PATH", path)).run("bash", "-ec", script);
-    }
-
-    private static Path newestJdk() throws IOException {
-        String named = System.getenv("QUORATE_NEWEST_JDK");
-        if (named != null) {
-            return Path.of(named);
-        }
-        try (Stream<Path> installed = Files.list(Path.of("/usr/lib/jvm"))) {
-            return installed
-                    .filter(jdk -> Files.exists(jdk.resolve("bin/javac")))
-                    .max(Comparator.comparingInt(ReadmeProgramTest::featureVersion))
-                    .orElse(Path.of(System.getProperty("java.home")));
-        }
-    }
-
-    private static int featureVersion(Path jdk) {
-        try {
-            Path release = jdk.resolve("release");
-            Matcher version = Pattern.compile("JAVA_VERSION=\"(\\d+)")
-                    .matcher(Files.exists(release) ? Files.readString(release) : "");
-            return version.find() ? Integer.parseInt(version.group(1)) : 0;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -93,12 +93,11 @@ class HttpApiTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        nodes = new LocalCluster(directory, NodeStarter.servers(node -> QuorateServer.builder(node.applications(
-                                ApplicationCatalog.of(List.of(HeldKv::new, LogApplication::new, Wallets::new))))
-                        .failover()
-                        .backups(BackupSettings.directories(List.of(directory.resolve("backups"))))))
-                .withHttp()
-                .askingFirstNode();
+        var applications = ApplicationCatalog.of(List.of(HeldKv::new, LogApplication::new, Wallets::new));
+        NodeStarter starter = NodeStarter.servers(node -> QuorateServer.builder(node.applications(applications))
+                .failover()
+                .backups(BackupSettings.directories(List.of(directory.resolve("backups")))));
+        nodes = new LocalCluster(directory, starter).withHttp().askingFirstNode();
         nodes.startAll(4);
         HttpClient client = HttpClient.newHttpClient();
         for (String name : nodes.running().keySet()) {
@@ -447,8 +446,9 @@ class HttpApiTest {
         api.get("operations").expect(200, waiting);
         api.get("operations/split-0").expect(404, "UNKNOWN_OPERATION_ID");
         eventually(() -> api.get("replication/topology").expect(200, split));
-        List.of("whole", "whole-a", "whole-b", "spare").forEach(shard -> api.delete("shards/" + shard + "?confirm=true")
-                .expect(204));
+        List.of("whole", "whole-a", "whole-b", "spare")
+                .forEach(
+                        shard -> api.delete("shards/" + shard + "?confirm=true").expect(204));
     }
 
     @Test

@@ -46,7 +46,6 @@ public final class FailoverModule implements NodeModule {
     public static final AdminOperation<Query, History> HISTORY =
             read("failover.history", Query.class, History.class, Access.STATUS);
 
-    /** Compares and sets the policy. The node, if there is one, must be registered. */
     /** Adds a decision to the history, for a planner that may have given up its leadership by that decision. */
     public static final AdminOperation<Decision, Empty> RECORD = change("failover.record", Decision.class, Empty.class);
 

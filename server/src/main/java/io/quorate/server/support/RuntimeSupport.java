@@ -91,7 +91,7 @@ public final class RuntimeSupport implements NodeModule {
             ThreadOwner.givenName(thread)
                     .or(() -> Optional.of(thread.getName())
                             .filter(LIBRARY_THREAD.asMatchPredicate().or(ratis.asMatchPredicate())))
-                    .ifPresent(name -> names.put(thread.getId(), name));
+                    .ifPresent(name -> names.put(thread.threadId(), name));
         }
         List<String> dump = new ArrayList<>();
         for (ThreadInfo thread : ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, MAX_FRAMES)) {

@@ -163,7 +163,7 @@ public final class ThreadWatch {
         if (wanted.isEmpty()) {
             return;
         }
-        long[] ids = wanted.stream().mapToLong(slot -> slot.thread.getId()).toArray();
+        long[] ids = wanted.stream().mapToLong(slot -> slot.thread.threadId()).toArray();
         ThreadInfo[] infos = ManagementFactory.getThreadMXBean().getThreadInfo(ids, MAX_FRAMES);
         for (int i = 0; i < infos.length; i++) {
             CallStack stack = Optional.ofNullable(infos[i])
@@ -191,7 +191,7 @@ public final class ThreadWatch {
                 return false;
             }
             ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-            history.lasted(threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.getId()) : -1);
+            history.lasted(threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.threadId()) : -1);
             return true;
         }
 

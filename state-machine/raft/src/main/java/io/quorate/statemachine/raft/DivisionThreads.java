@@ -31,7 +31,7 @@ final class DivisionThreads extends ThreadGroup {
         }
     }
 
-    /** Lets go of the server after it has closed, because Java 17 never collects a thread group. */
+    /** Lets go of the server after it has closed, because a thread that outlives it keeps this group reachable. */
     void release() {
         isOpen = group -> false;
     }

@@ -12,7 +12,7 @@ import org.rocksdb.RocksDB;
  * open what the others write.
  */
 final class RocksDbVersions {
-    /** The default of the version that Quorate ships. Later versions default to a format that earlier ones cannot read. */
+    /** The newest format that every supported version reads. Later versions default to a newer one. */
     static final int TABLE_FORMAT = 6;
 
     private static final int OLDEST_MAJOR = 8;
@@ -45,7 +45,7 @@ final class RocksDbVersions {
         return new StateStoreException("the class path has rocksdbjni " + version + " ("
                 + RocksDB.class.getResource("RocksDB.class") + "), but Quorate works with " + OLDEST_MAJOR + "."
                 + OLDEST_MINOR + " to " + NEWEST_MAJOR
-                + ".x and ships with 10.10.1; pin org.rocksdb:rocksdbjni to one of these");
+                + ".x and ships with 11.14.0; pin org.rocksdb:rocksdbjni to one of these");
     }
 
     /**

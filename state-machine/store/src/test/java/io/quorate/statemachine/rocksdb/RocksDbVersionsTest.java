@@ -25,7 +25,7 @@ import org.rocksdb.RocksDB;
 
 /** Runs stores with other versions of RocksDB, each in a JVM of its own. The release profile provides the jars. */
 class RocksDbVersionsTest {
-    private static final String SHIPPED = "10.10.1";
+    private static final String SHIPPED = "11.14.0";
     private static final int KEYS = 4000;
 
     @TempDir
@@ -65,7 +65,7 @@ class RocksDbVersionsTest {
     @Test
     @Tag("release")
     void eachSupportedVersionContinuesFromTheCheckpointsOfTheOthers() throws Exception {
-        List<String> versions = List.of(SHIPPED, "8.8.1", "11.14.0", SHIPPED, "11.14.0", "8.8.1", SHIPPED);
+        List<String> versions = List.of(SHIPPED, "8.8.1", "10.10.1", SHIPPED, "10.10.1", "8.8.1", SHIPPED);
         for (int round = 0; round < versions.size(); round++) {
             assertThat(run(versions.get(round), round)).contains("done with " + versions.get(round));
         }

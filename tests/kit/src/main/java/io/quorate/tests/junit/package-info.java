@@ -1,4 +1,4 @@
 /**
- * A cluster for JUnit 5 tests. Only this package needs JUnit, which the user's project supplies.
+ * A cluster for JUnit Jupiter tests. Only this package needs JUnit, which the user's project supplies.
  */
 package io.quorate.tests.junit;

@@ -62,9 +62,9 @@ final class AppendGate {
     }
 
     private static boolean waitsForMe(Thread thread) {
-        ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
+        ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId());
         return info != null
                 && info.getThreadState() == Thread.State.BLOCKED
-                && info.getLockOwnerId() == Thread.currentThread().getId();
+                && info.getLockOwnerId() == Thread.currentThread().threadId();
     }
 }
