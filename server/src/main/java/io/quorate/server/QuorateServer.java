@@ -175,8 +175,10 @@ public final class QuorateServer implements AutoCloseable {
     private void registerMetrics(ServerBuilder settings) {
         DiskMetrics.register(metrics, settings.node.dataDirectory(), settings.node.diskReserveBytes());
         HeapMetrics.register(metrics);
-        new TransferMetrics(metrics, () -> node.flatMap(QuorateNode::host)
-                        .map(host -> host.shards().transfers()))
+        new TransferMetrics(
+                        metrics,
+                        () -> node.flatMap(QuorateNode::host)
+                                .map(host -> host.shards().transfers()))
                 .register();
         Path data = settings.node.dataDirectory();
         metrics.<Gauge<?>>register("quorate_replicas_differing", () -> ReplicaComparisons.differing(data));

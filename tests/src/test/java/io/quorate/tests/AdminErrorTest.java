@@ -31,8 +31,9 @@ class AdminErrorTest {
                 }
             }
         }
-        assertThat(names).contains("FOUNDED").allSatisfy(name -> assertThat(AdminError.named(name))
-                .hasToString(name));
+        assertThat(names)
+                .contains("FOUNDED")
+                .allSatisfy(name -> assertThat(AdminError.named(name)).hasToString(name));
     }
 
     @Test

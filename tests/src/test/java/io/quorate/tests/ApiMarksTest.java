@@ -107,9 +107,11 @@ class ApiMarksTest {
     @ArchTest
     static void whatIsStableShowsNothingThatIsNot(JavaClasses classes) {
         Set<String> shown = new TreeSet<>();
-        classes.stream().filter(ApiMarksTest::isStable).forEach(type -> exposed(type)
-                .filter(other -> !mayBeShown(other))
-                .forEach(other -> shown.add(type.getSimpleName() + " shows " + other.getName())));
+        classes.stream()
+                .filter(ApiMarksTest::isStable)
+                .forEach(type -> exposed(type)
+                        .filter(other -> !mayBeShown(other))
+                        .forEach(other -> shown.add(type.getSimpleName() + " shows " + other.getName())));
         assertThat(REASONS.keySet())
                 .as("reasons for what is not shown any more")
                 .allMatch(pattern -> shown.stream().anyMatch(finding -> finding.matches(pattern)));

@@ -202,9 +202,10 @@ final class ApiSignatures {
         List<String> names = new ArrayList<>(Arrays.asList(type.getInterfaces()));
         names.add(type.getSuperclass());
         StringBuilder signatures = new StringBuilder(generic(type.getAttribute(SignatureAttribute.tag)));
-        type.getFields().forEach(field -> signatures
-                .append(field.getDescriptor())
-                .append(generic(field.getAttribute(SignatureAttribute.tag))));
+        type.getFields()
+                .forEach(field -> signatures
+                        .append(field.getDescriptor())
+                        .append(generic(field.getAttribute(SignatureAttribute.tag))));
         ownTypes(signatures).forEach(names::add);
         return Stream.concat(
                 names.stream(), type.getMethods().stream().filter(promised).flatMap(ApiSignatures::typesInSignature));
@@ -218,8 +219,9 @@ final class ApiSignatures {
     }
 
     private static Stream<String> ownTypes(CharSequence signatures) {
-        return OWN_TYPE.matcher(signatures).results().map(match -> match.group(1)
-                .replace('/', '.'));
+        return OWN_TYPE.matcher(signatures)
+                .results()
+                .map(match -> match.group(1).replace('/', '.'));
     }
 
     private static String generic(AttributeInfo attribute) {

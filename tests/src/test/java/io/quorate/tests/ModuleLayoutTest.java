@@ -44,11 +44,14 @@ class ModuleLayoutTest {
         Map<String, Set<String>> internal = modulesByPackage(classes);
         internal.keySet().removeAll(stable);
 
-        assertThat(internal).isNotEmpty().allSatisfy((name, modules) -> assertThat(all.stream()
-                        .filter(module -> (name + ".").startsWith(packageOf(module) + "."))
-                        .max(Comparator.comparing(module -> packageOf(module).length())))
-                .as("the module after which %s is named", name)
-                .contains(modules.iterator().next()));
+        assertThat(internal)
+                .isNotEmpty()
+                .allSatisfy((name, modules) -> assertThat(all.stream()
+                                .filter(module -> (name + ".").startsWith(packageOf(module) + "."))
+                                .max(Comparator.comparing(
+                                        module -> packageOf(module).length())))
+                        .as("the module after which %s is named", name)
+                        .contains(modules.iterator().next()));
     }
 
     private static String packageOf(String module) {

@@ -139,8 +139,9 @@ class OwnershipRulesTest {
     void eachWayToMakeAThreadIsFound() {
         JavaClass planted = new ClassFileImporter().importClass(Planted.class);
 
-        assertThat(accessesOf(planted).filter(OwnershipRulesTest::makesThreads).map(access -> access.getTargetOwner()
-                        .getSimpleName()))
+        assertThat(accessesOf(planted)
+                        .filter(OwnershipRulesTest::makesThreads)
+                        .map(access -> access.getTargetOwner().getSimpleName()))
                 .containsExactlyInAnyOrder("Thread", "Timer", "Executors", "DaemonThreads", "ForkJoinPool");
     }
 }

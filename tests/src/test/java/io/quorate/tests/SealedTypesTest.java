@@ -61,9 +61,10 @@ class SealedTypesTest {
     static void everyBranchOverASealedTypeHandlesAllOfItsKinds(JavaClasses classes) {
         List<Branch> branches = branches(classes);
         assertThat(branches).hasSizeGreaterThanOrEqualTo(BRANCHES);
-        assertThat(branches).allSatisfy(branch -> assertThat(branch.forgotten())
-                .as(branch.name() + " over " + branch.sealed().getSimpleName())
-                .isEqualTo(IMPOSSIBLE.getOrDefault(branch.name(), Set.of())));
+        assertThat(branches)
+                .allSatisfy(branch -> assertThat(branch.forgotten())
+                        .as(branch.name() + " over " + branch.sealed().getSimpleName())
+                        .isEqualTo(IMPOSSIBLE.getOrDefault(branch.name(), Set.of())));
         assertThat(branches.stream().map(Branch::name)).as("stale reasons").containsAll(IMPOSSIBLE.keySet());
     }
 

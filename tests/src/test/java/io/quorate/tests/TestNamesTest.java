@@ -29,8 +29,9 @@ class TestNamesTest {
                     .flatMap(TestNamesTest::withTests)
                     .toList();
             assertThat(tests).hasSizeGreaterThan(100);
-            assertThat(tests).allMatch(file -> TAKEN.matcher(file.getFileName().toString())
-                    .matches());
+            assertThat(tests)
+                    .allMatch(
+                            file -> TAKEN.matcher(file.getFileName().toString()).matches());
         }
     }
 

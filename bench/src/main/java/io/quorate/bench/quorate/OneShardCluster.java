@@ -56,10 +56,12 @@ public final class OneShardCluster implements KeyValueCluster {
             Consensus consensus,
             String application)
             throws IOException, InterruptedException {
-        NodeProcesses nodes =
-                new NodeProcesses(processes, SERVERS, jvmArgs, settings, node -> (application.equals(KvApplication.NAME)
-                                ? node
-                                : StatelessNode.insteadOf(node))
+        NodeProcesses nodes = new NodeProcesses(
+                processes,
+                SERVERS,
+                jvmArgs,
+                settings,
+                node -> (application.equals(KvApplication.NAME) ? node : StatelessNode.insteadOf(node))
                         .withLauncher(network.launcher(NodeProcesses.number(node.name()) - 1)));
         nodes.reachAt(node -> network.host(node - 1), network.clientTls());
         for (int node = 1; node <= SERVERS; node++) {

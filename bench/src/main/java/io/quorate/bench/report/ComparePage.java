@@ -59,17 +59,21 @@ public final class ComparePage extends ReportPage {
                                 trial.loads().get(phase).p50Millis(),
                                 trial.loads().get(phase).p99Millis()));
             } else if (!disturbed.isEmpty()) {
-                ranges(phase.title() + ": gap in each round", disturbed, trial -> trial.gaps()
-                        .get(phase)
-                        .millis());
+                ranges(
+                        phase.title() + ": gap in each round",
+                        disturbed,
+                        trial -> trial.gaps().get(phase).millis());
             }
         }
         List<TrialResult> idle =
                 trials.stream().filter(trial -> !trial.idle().isEmpty()).toList();
         if (!idle.isEmpty()) {
-            ranges("Idle: CPU time in one second, for each server", idle, trial -> trial.idle().stream()
-                    .map(server -> server.cores() * 1e3)
-                    .toList());
+            ranges(
+                    "Idle: CPU time in one second, for each server",
+                    idle,
+                    trial -> trial.idle().stream()
+                            .map(server -> server.cores() * 1e3)
+                            .toList());
         }
     }
 

@@ -107,10 +107,12 @@ public record HeadlineReport(
                     rows.add(figure(result, name + ", p99, ms", phase, "p99Millis"));
                 }
                 facts.add(detail(result, name + ", compiling before, cores", trial -> compiling(trial, phase)));
-                facts.add(detail(result, name + ", failed requests", trial -> Optional.ofNullable(
-                                trial.loads().get(phase))
-                        .map(load -> Figures.count(load.errorCount()))
-                        .orElse(NONE)));
+                facts.add(detail(
+                        result,
+                        name + ", failed requests",
+                        trial -> Optional.ofNullable(trial.loads().get(phase))
+                                .map(load -> Figures.count(load.errorCount()))
+                                .orElse(NONE)));
             } else if (phase == ComparePhase.KILLS) {
                 Map<ComparedSystem, Value> gaps = new EnumMap<>(ComparedSystem.class);
                 result.trials().stream()
@@ -121,10 +123,12 @@ public record HeadlineReport(
                         });
                 rows.add(new Figure(
                         "Gap after a leader's kill, median of " + result.plan().kills() + ", ms", false, gaps));
-                facts.add(detail(result, "Writes that failed in the kills", trial -> Optional.ofNullable(
-                                trial.gaps().get(phase))
-                        .map(kills -> Figures.count(kills.errors()))
-                        .orElse(NONE)));
+                facts.add(detail(
+                        result,
+                        "Writes that failed in the kills",
+                        trial -> Optional.ofNullable(trial.gaps().get(phase))
+                                .map(kills -> Figures.count(kills.errors()))
+                                .orElse(NONE)));
                 facts.add(detail(
                         result,
                         "Acknowledged writes lost in the kills",

@@ -42,8 +42,10 @@ public final class JsonReport {
         root.setAll(summary(comparison.subject(), header));
         comparison.ratioToBaseline().ifPresent(ratio -> root.put("ratioToBaseline", rounded(ratio)));
         comparison.ratioToTuned().ifPresent(ratio -> root.put("ratioToTuned", rounded(ratio)));
-        comparison.engineRatios().forEach((system, ratio) -> root.withObjectProperty("engineRatios")
-                .put(system, rounded(ratio)));
+        comparison
+                .engineRatios()
+                .forEach((system, ratio) ->
+                        root.withObjectProperty("engineRatios").put(system, rounded(ratio)));
         RunResult typical = comparison.subject().typical();
         root.set("errorsByKind", errors(typical.measured().errors()));
         root.set("cpu", cpu(typical.cpu()));

@@ -51,12 +51,11 @@ final class Scale {
 
     /** Position of a value, cut to the ends of the axis. */
     double at(double value) {
-        double position =
-                switch (kind) {
-                    case LINEAR -> (value - min) / (max - min);
-                    case LOG -> Math.log(Math.max(value, min) / min) / Math.log(max / min);
-                    case NINES -> nineCount(value) / max;
-                };
+        double position = switch (kind) {
+            case LINEAR -> (value - min) / (max - min);
+            case LOG -> Math.log(Math.max(value, min) / min) / Math.log(max / min);
+            case NINES -> nineCount(value) / max;
+        };
         return Math.max(0, Math.min(1, position));
     }
 

@@ -136,10 +136,11 @@ class BenchCompareTest {
                 "compare --systems raft --state-machines rocksdb --phases one --duration 1s --tls --keep", ExitCode.OK);
 
         assertThat(result.at("/trials/0/loads/one/perSecond").asDouble()).isPositive();
-        assertThat(directory.toFile().listFiles()).singleElement().satisfies(servers -> assertThat(
-                        servers.toPath().resolve("n1.yaml"))
-                .content()
-                .contains("tls:"));
+        assertThat(directory.toFile().listFiles())
+                .singleElement()
+                .satisfies(servers -> assertThat(servers.toPath().resolve("n1.yaml"))
+                        .content()
+                        .contains("tls:"));
     }
 
     @Test
@@ -154,9 +155,10 @@ class BenchCompareTest {
         assertThat(result.at("/warnings/0").asText())
                 .isEqualTo("raft-grpc/rocksdb, phase warm: not warm within --warmup-max");
         try (Stream<Path> kept = Files.list(directory)) {
-            assertThat(kept).singleElement().satisfies(servers -> assertThat(servers.resolve("n1.yaml"))
-                    .content()
-                    .contains("frames: false"));
+            assertThat(kept)
+                    .singleElement()
+                    .satisfies(servers ->
+                            assertThat(servers.resolve("n1.yaml")).content().contains("frames: false"));
         }
     }
 

@@ -118,9 +118,10 @@ class BenchRunTest {
                 List.of("--entries", "2000", "--rounds", "2", "--duration", "1s", "--heap", "256m", QUICK);
         JsonNode report = json(run(little, "bench", "ship", "--json").out());
         assertThat(report.path("entries").asLong()).isEqualTo(2000);
-        assertThat(report.path("rounds")).hasSize(2).allSatisfy(round -> assertThat(
-                        round.path("restoreSeconds").asDouble())
-                .isPositive());
+        assertThat(report.path("rounds"))
+                .hasSize(2)
+                .allSatisfy(round ->
+                        assertThat(round.path("restoreSeconds").asDouble()).isPositive());
         assertThat(report.path("entriesPerSecond").asDouble()).isPositive();
         assertThatNothingIsLeftBut();
     }

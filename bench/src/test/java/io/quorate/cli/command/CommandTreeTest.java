@@ -71,9 +71,11 @@ class CommandTreeTest {
                     .as(name(line) + " " + option.longestName())
                     .isNotEmpty();
         }
-        line.getCommandSpec().positionalParameters().forEach(p -> assertThat(p.description())
-                .as(name(line) + " " + p.paramLabel())
-                .isNotEmpty());
+        line.getCommandSpec()
+                .positionalParameters()
+                .forEach(p -> assertThat(p.description())
+                        .as(name(line) + " " + p.paramLabel())
+                        .isNotEmpty());
     }
 
     @ParameterizedTest

@@ -295,12 +295,13 @@ class OptionValuesTest {
     }
 
     private static Stream<Arguments> badOptions(CommandLine line, Set<String> met) {
-        return valueOptions(line).flatMap(option -> some(BAD_OPTIONS, option.longestName(), met).stream()
-                .map(value -> Arguments.of(
-                        line.getCommandSpec().qualifiedName(),
-                        option.longestName(),
-                        value,
-                        args(line, option, value))));
+        return valueOptions(line)
+                .flatMap(option -> some(BAD_OPTIONS, option.longestName(), met).stream()
+                        .map(value -> Arguments.of(
+                                line.getCommandSpec().qualifiedName(),
+                                option.longestName(),
+                                value,
+                                args(line, option, value))));
     }
 
     private static Stream<Arguments> badParameters(CommandLine line, Set<String> met) {

@@ -21,10 +21,14 @@ final class SlowMembers {
         ClusterCalls calls = NodeModules.calls(admin);
         for (ShardId shard : List.of(ShardId.METADATA, data)) {
             for (Peer member : admin.typed().leader(shard).peers()) {
-                calls.eventually(calls.deadline(), "the members of shard " + shard, () -> calls.replicaOn(shard, member)
-                        .filter(replica -> replica.appliedLsn() > 0)
-                        .orElseThrow(() -> new AdminException(
-                                AdminError.BEHIND, "node " + member.id().node() + " has no entry of shard " + shard)));
+                calls.eventually(
+                        calls.deadline(),
+                        "the members of shard " + shard,
+                        () -> calls.replicaOn(shard, member)
+                                .filter(replica -> replica.appliedLsn() > 0)
+                                .orElseThrow(() -> new AdminException(
+                                        AdminError.BEHIND,
+                                        "node " + member.id().node() + " has no entry of shard " + shard)));
             }
         }
     }

@@ -48,10 +48,13 @@ public final class SettingsInForce {
         put("dataDirectory", config.dataDirectory());
         put("applications", config.applications());
         put("bootstrap.peers", config.bootstrap().map(BootstrapPlan::peers));
-        put("bootstrap.shards", config.bootstrap().map(plan -> plan.shards().stream()
-                .map(shard -> shard.name() + " (" + shard.application() + ", "
-                        + shard.engine().engine() + ")")
-                .toList()));
+        put(
+                "bootstrap.shards",
+                config.bootstrap()
+                        .map(plan -> plan.shards().stream()
+                                .map(shard -> shard.name() + " (" + shard.application() + ", "
+                                        + shard.engine().engine() + ")")
+                                .toList()));
         put("bootstrap.routes", config.bootstrap().map(BootstrapPlan::routes));
         put("backupPlaces", config.backupPlaces());
         put("archivePlaces", config.archivePlaces().map(Object::toString).orElse("none"));

@@ -60,9 +60,11 @@ public record StoreSettings(
     }
 
     static <T> Optional<T> unlessAuto(ConfigSection root, String key, Function<String, T> parser) {
-        return root.optional(key, text -> Optional.of(text)
-                        .filter(word -> !Keywords.normalize(word).equals(AUTO))
-                        .map(word -> parse(word, parser)))
+        return root.optional(
+                        key,
+                        text -> Optional.of(text)
+                                .filter(word -> !Keywords.normalize(word).equals(AUTO))
+                                .map(word -> parse(word, parser)))
                 .flatMap(value -> value);
     }
 

@@ -66,14 +66,25 @@ public record TopologyFile(Optional<Long> version, Topology topology) {
         Map<NodeId, String> zones = new HashMap<>();
         Map<ShardId, Shard> shards = new HashMap<>();
         Map<String, Optional<Route>> routes = new HashMap<>();
-        forEach(root, "nodes", NodeId::new, (nodes, node) -> nodes.optional(node.value(), orNone(Zones::check))
-                .ifPresent(zone -> zones.put(node, zone.orElse(""))));
-        forEach(root, "shards", ShardId::new, (all, shard) -> all.section(shard.value())
-                .flatMap(section -> shard(section, all.lineOf(shard.value())))
-                .ifPresent(form -> shards.put(shard, form)));
+        forEach(
+                root,
+                "nodes",
+                NodeId::new,
+                (nodes, node) -> nodes.optional(node.value(), orNone(Zones::check))
+                        .ifPresent(zone -> zones.put(node, zone.orElse(""))));
+        forEach(
+                root,
+                "shards",
+                ShardId::new,
+                (all, shard) -> all.section(shard.value())
+                        .flatMap(section -> shard(section, all.lineOf(shard.value())))
+                        .ifPresent(form -> shards.put(shard, form)));
         // routes are named as shards are
-        forEach(root, "routes", ShardId::new, (all, name) -> route(all, name.value())
-                .ifPresent(route -> routes.put(name.value(), route)));
+        forEach(
+                root,
+                "routes",
+                ShardId::new,
+                (all, name) -> route(all, name.value()).ifPresent(route -> routes.put(name.value(), route)));
         root.refuseTheRest();
         return Optional.of(new TopologyFile(version, new Topology(zones, shards, routes)));
     }
@@ -137,8 +148,11 @@ public record TopologyFile(Optional<Long> version, Topology topology) {
 
     private static Optional<Consensus> consensus(ConfigSection section) {
         Optional<Consensus> engine = section.optional("consensus", text -> Consensus.of(text.toLowerCase(Locale.ROOT)));
-        Optional<Long> coding = section.optional(Consensus.CODING, text -> NumberText.within(text, 1, 999)
-                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not a number from 1 to 999")));
+        Optional<Long> coding = section.optional(
+                Consensus.CODING,
+                text -> NumberText.within(text, 1, 999)
+                        .orElseThrow(
+                                () -> new IllegalArgumentException("'" + text + "' is not a number from 1 to 999")));
         if (coding.isEmpty() || engine.isEmpty() && section.isValue("consensus")) {
             return engine;
         }

@@ -28,11 +28,12 @@ public final class TopologyText {
     public static String write(long version, Topology topology) {
         StringBuilder text = new StringBuilder("version: " + version + "\n");
         section(text, "nodes", topology.zones().keySet());
-        topology.zones().forEach((node, zone) -> text.append("  ")
-                .append(word(node))
-                .append(": ")
-                .append(zone.isEmpty() ? TopologyFile.NONE : word(zone))
-                .append('\n'));
+        topology.zones()
+                .forEach((node, zone) -> text.append("  ")
+                        .append(word(node))
+                        .append(": ")
+                        .append(zone.isEmpty() ? TopologyFile.NONE : word(zone))
+                        .append('\n'));
         section(text, "shards", topology.shards().keySet());
         topology.shards().forEach((shard, form) -> {
             text.append("  ").append(word(shard)).append(":\n");
@@ -41,11 +42,12 @@ public final class TopologyText {
             shard(text, form);
         });
         section(text, "routes", topology.routes().keySet());
-        topology.routes().forEach((name, route) -> text.append("  ")
-                .append(word(name))
-                .append(": ")
-                .append(route.map(TopologyText::route).orElse(TopologyFile.NONE))
-                .append('\n'));
+        topology.routes()
+                .forEach((name, route) -> text.append("  ")
+                        .append(word(name))
+                        .append(": ")
+                        .append(route.map(TopologyText::route).orElse(TopologyFile.NONE))
+                        .append('\n'));
         return text.toString().stripTrailing();
     }
 
@@ -60,12 +62,14 @@ public final class TopologyText {
         form.consensus().ifPresent(consensus -> {
             text.append("    consensus: ").append(word(consensus.engine())).append('\n');
             // An option for which a file has no key becomes a comment.
-            consensus.options().forEach((name, value) -> text.append(
-                            name.equals(Consensus.CODING)
-                                    ? "    coding: " + value
-                                    : (ConflictPolicy.OPTIONS.contains(name) ? "    " : "    # ") + name + ": "
-                                            + quoted(value))
-                    .append('\n'));
+            consensus
+                    .options()
+                    .forEach((name, value) -> text.append(
+                                    name.equals(Consensus.CODING)
+                                            ? "    coding: " + value
+                                            : (ConflictPolicy.OPTIONS.contains(name) ? "    " : "    # ") + name + ": "
+                                                    + quoted(value))
+                            .append('\n'));
         });
         for (Role role : Role.values()) {
             List<NodeId> members = form.members().entrySet().stream()

@@ -300,10 +300,11 @@ class AccessMatrixTest {
     @Test
     void aWriterCannotAppendControlEntries() {
         for (String shard : List.of("orders", "carts")) {
-            Stream.of(EntryKind.values()).filter(EntryKind::isInternal).forEach(kind -> assertThat(
-                            rejection(writer, append(shard, kind)))
-                    .as("%s to %s", kind, shard)
-                    .contains(RejectReason.INVALID));
+            Stream.of(EntryKind.values())
+                    .filter(EntryKind::isInternal)
+                    .forEach(kind -> assertThat(rejection(writer, append(shard, kind)))
+                            .as("%s to %s", kind, shard)
+                            .contains(RejectReason.INVALID));
         }
     }
 
@@ -378,8 +379,10 @@ class AccessMatrixTest {
                     assertThat(client.shard(orders)
                                     .appendAndWait(
                                             KvCommand.put(refusedKey, KEY).encode()))
-                            .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
-                                    .isEqualTo(RejectReason.PERMISSION_DENIED));
+                            .isInstanceOfSatisfying(
+                                    Rejected.class,
+                                    rejected ->
+                                            assertThat(rejected.reason()).isEqualTo(RejectReason.PERMISSION_DENIED));
                     assertThatThrownBy(() -> KvClient.of(client.shard(orders)).get(KEY))
                             .hasMessageContaining("unknown token has no role")
                             .hasMessageNotContaining("deadline");

@@ -235,28 +235,33 @@ class ArbiterCommandsTest {
                     .forEach(replica -> outcomes.add(
                             replica.append(write, WriteConcern.ONE, TIMEOUT).join()));
             assertThat(outcomes).anyMatch(outcome -> outcome.toString().contains(reason));
-            assertThat(east.replicas(shard)).hasSize(3).allSatisfy(replica -> assertThatThrownBy(
-                            replica.readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT)::join)
-                    .hasMessageContaining(reason));
+            assertThat(east.replicas(shard))
+                    .hasSize(3)
+                    .allSatisfy(replica -> assertThatThrownBy(
+                                    replica.readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT)::join)
+                            .hasMessageContaining(reason));
         });
         assertThat(outcomes).doesNotHaveAnyElementsOfTypes(Committed.class, LeaderDurable.class);
     }
 
     private void awaitShipped(String shard) {
-        await().atMost(TwoClusters.PATIENCE).untilAsserted(() -> assertThat(at(east, "standby list " + shard))
-                .contains(", 0 entries behind"));
+        await().atMost(TwoClusters.PATIENCE)
+                .untilAsserted(
+                        () -> assertThat(at(east, "standby list " + shard)).contains(", 0 entries behind"));
     }
 
     private static void awaitRole(LocalCluster site, String shard, boolean standby) {
-        await().atMost(TwoClusters.PATIENCE).untilAsserted(() -> assertThat(site.replicas(shard))
-                .isNotEmpty()
-                .allMatch(replica -> replica.shipping().standing().standby() == standby));
+        await().atMost(TwoClusters.PATIENCE)
+                .untilAsserted(() -> assertThat(site.replicas(shard))
+                        .isNotEmpty()
+                        .allMatch(replica -> replica.shipping().standing().standby() == standby));
     }
 
     private void awaitStatus(LocalCluster site, String shard, String... texts) {
-        await().atMost(TwoClusters.PATIENCE).untilAsserted(() -> assertThat(
-                        attempt(site, "standby arbiter status " + shard).out())
-                .contains(texts));
+        await().atMost(TwoClusters.PATIENCE)
+                .untilAsserted(() -> assertThat(
+                                attempt(site, "standby arbiter status " + shard).out())
+                        .contains(texts));
     }
 
     private void assertRefused(LocalCluster site, String command, String reason) {

@@ -137,8 +137,10 @@ class ArchiveCommandsTest {
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .until(() -> {
                         run("kv put orders k one" + at);
-                        return archiveHas(there, manifest -> manifest.pieces().stream()
-                                .allMatch(piece -> piece.first().value() > early));
+                        return archiveHas(
+                                there,
+                                manifest -> manifest.pieces().stream()
+                                        .allMatch(piece -> piece.first().value() > early));
                     });
             run("slots drop orders archive --yes" + at);
             run("archive start orders " + there + " --flush 1s --max-backlog 9000000" + at); // no further state
@@ -157,8 +159,9 @@ class ArchiveCommandsTest {
                                                 > 3);
                     });
             run("slots drop orders archive --yes" + at);
-            await().atMost(PATIENCE).until(() -> Thread.getAllStackTraces().keySet().stream()
-                    .noneMatch(thread -> thread.getName().startsWith("archive-orders")));
+            await().atMost(PATIENCE)
+                    .until(() -> Thread.getAllStackTraces().keySet().stream()
+                            .noneMatch(thread -> thread.getName().startsWith("archive-orders")));
             String restore = "restore again --archive " + there + " --replicas 1" + at;
 
             Files.move(there.resolve("log"), directory.resolve("away"));

@@ -115,8 +115,9 @@ class ArchiveStartTest {
                 assertThat(admin.awaitArchive(late)).get().asString().contains("marker", "mounted");
                 assertThat(empty).isEmptyDirectory();
                 mounts.forEach(mount -> mount.set(second));
-                await().atMost(LocalCluster.TIMEOUT).until(() -> Archive.find(new DirectoryArchiveStore(second))
-                        .isPresent());
+                await().atMost(LocalCluster.TIMEOUT)
+                        .until(() ->
+                                Archive.find(new DirectoryArchiveStore(second)).isPresent());
             }
         }
     }

@@ -47,11 +47,13 @@ final class BackupCluster extends LocalCluster {
     }
 
     private BackupCluster(Path directory, Semaphore mount) {
-        super(directory, NodeStarter.servers(node -> QuorateServer.builder(
-                        node.applications(ApplicationCatalog.builtIn().with(Notebook::new))
-                                .raft(RatisSettings.manyShards()))
-                .failover()
-                .backups(backupSettings(directory, node.node().value(), mount))));
+        super(
+                directory,
+                NodeStarter.servers(node -> QuorateServer.builder(
+                                node.applications(ApplicationCatalog.builtIn().with(Notebook::new))
+                                        .raft(RatisSettings.manyShards()))
+                        .failover()
+                        .backups(backupSettings(directory, node.node().value(), mount))));
         this.mount = mount;
     }
 

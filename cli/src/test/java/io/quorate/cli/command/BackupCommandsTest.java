@@ -95,11 +95,12 @@ class BackupCommandsTest {
                 cluster.run("standby attach whole " + cluster.address(1) + " --as " + half + " --name " + half));
         cluster.run("standby demote whole --yes");
         for (String half : halves) {
-            await().atMost(LocalCluster.TIMEOUT).until(() -> cluster.replicas(half)
-                    .get(0)
-                    .status()
-                    .applied()
-                    .equals(cluster.replicas("whole").get(0).status().applied()));
+            await().atMost(LocalCluster.TIMEOUT)
+                    .until(() -> cluster.replicas(half)
+                            .get(0)
+                            .status()
+                            .applied()
+                            .equals(cluster.replicas("whole").get(0).status().applied()));
             cluster.run("standby promote --yes " + half);
         }
     }
@@ -107,8 +108,10 @@ class BackupCommandsTest {
     private void assertRestoresUsers(Path place, String owner) throws IOException {
         try (BackupCluster fresh = new BackupCluster(directory.resolve(owner), 1)) {
             fresh.run("backup restore " + place);
-            assertThat(Stream.of("left", "whole").filter(shard -> fresh.replicas(shard).stream()
-                            .anyMatch(replica -> !replica.shipping().standing().standby())))
+            assertThat(Stream.of("left", "whole")
+                            .filter(shard -> fresh.replicas(shard).stream()
+                                    .anyMatch(replica ->
+                                            !replica.shipping().standing().standby())))
                     .as("the writable side")
                     .containsExactly(owner);
             assertThat(fresh.run("kv get users ann") + fresh.run("kv get users zoe"))

@@ -109,15 +109,17 @@ class BackupOperationsTest {
                     launch(processes, "restore", "backup restore --only ledger " + places.resolve("first"));
             await().atMost(TIMEOUT).until(() -> Files.exists(places.resolve("second/backup-1/unfinished")));
             OperationsAdmin operations = OperationsAdmin.of(admin);
-            await().atMost(TIMEOUT).until(() -> operations.list().stream()
-                    .anyMatch(operation -> operation.progress().contains("loading shard ledger")));
+            await().atMost(TIMEOUT)
+                    .until(() -> operations.list().stream()
+                            .anyMatch(operation -> operation.progress().contains("loading shard ledger")));
             backup.kill();
             restore.kill();
             String leader = admin.typed().leader(ShardId.METADATA).node().value();
             nodes.kill(NodeProcesses.number(leader));
-            await().atMost(TIMEOUT).until(() -> operations.list().stream()
-                    .skip(1)
-                    .noneMatch(operation -> operation.node().equals(Optional.of(leader))));
+            await().atMost(TIMEOUT)
+                    .until(() -> operations.list().stream()
+                            .skip(1)
+                            .noneMatch(operation -> operation.node().equals(Optional.of(leader))));
             nodes.restart(NodeProcesses.number(leader));
             nodes.restart(4);
 
@@ -132,8 +134,9 @@ class BackupOperationsTest {
             assertThat(second.list()).hasSize(1);
             assertThat(second.verify(Optional.empty()).backup().shards())
                     .anyMatch(shard -> shard.shard().value().equals("lone") && shard.bytes() > 0);
-            await().atMost(TIMEOUT).until(() -> Backups.in(places.resolve("scheduled")).list().stream()
-                    .anyMatch(BackupInfo::isComplete));
+            await().atMost(TIMEOUT)
+                    .until(() -> Backups.in(places.resolve("scheduled")).list().stream()
+                            .anyMatch(BackupInfo::isComplete));
         }
     }
 

@@ -51,9 +51,10 @@ class BackupScheduleTest {
 
             // The stopped node has a gossip replica, so its successor makes only incomplete backups.
             awaitBackup(place, backup -> !backup.isComplete());
-            await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                            old.expect(ExitCode.PARTLY, "status --json").out())
-                    .contains("backup_overdue"));
+            await().atMost(LocalCluster.TIMEOUT)
+                    .untilAsserted(() -> assertThat(
+                                    old.expect(ExitCode.PARTLY, "status --json").out())
+                            .contains("backup_overdue"));
             assertThat(old.metric("quorate_backup_overdue")).isEqualTo(1);
             assertThat(old.run("backup schedule")).contains("(overdue)", "reached only the replica of carts");
             assertThat(Backups.in(place).list())
@@ -120,8 +121,9 @@ class BackupScheduleTest {
             assertThat(cluster.run("kv get lost k")).isEqualTo("precious");
             cluster.run("backup delete " + place + " --yes --number "
                     + last.backup().number());
-            await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(cluster.run("status --json"))
-                    .doesNotContain("backup_retained"));
+            await().atMost(LocalCluster.TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(cluster.run("status --json")).doesNotContain("backup_retained"));
         }
     }
 
@@ -192,9 +194,10 @@ class BackupScheduleTest {
     }
 
     private static void awaitFinding(BackupCluster cluster, String text) {
-        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                        cluster.attempt("status --json", line -> {}).out())
-                .contains(text));
+        await().atMost(LocalCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                cluster.attempt("status --json", line -> {}).out())
+                        .contains(text));
     }
 
     private void assertRefusals(BackupCluster cluster) {
@@ -219,7 +222,8 @@ class BackupScheduleTest {
     /** Waits for a backup that begins after now. */
     private static void awaitBackup(Path place, Predicate<BackupInfo> wanted) {
         Instant now = Instant.now();
-        await().atMost(LocalCluster.TIMEOUT).until(() -> Backups.in(place).list().stream()
-                .anyMatch(backup -> backup.started().isAfter(now) && wanted.test(backup)));
+        await().atMost(LocalCluster.TIMEOUT)
+                .until(() -> Backups.in(place).list().stream()
+                        .anyMatch(backup -> backup.started().isAfter(now) && wanted.test(backup)));
     }
 }

@@ -38,8 +38,9 @@ final class Bazaar extends TableApplication {
                 return db.put(ORDERS, new Order(checkout.customer(), false));
             })
             .command(Settle.class, (settle, db) -> db.put(ORDERS, new Order(settle.customer(), true)))
-            .query(Cart.class, (cart, db) -> db.get(ORDERS, new Customer(cart.customer()))
-                    .orElseThrow())
+            .query(
+                    Cart.class,
+                    (cart, db) -> db.get(ORDERS, new Customer(cart.customer())).orElseThrow())
             .queryAll(Count.class, (count, db) -> db.count(ORDERS.all()), Long::sum)
             .queryAll(Customers.class, (list, db) -> db.count(ORDERS.all()), Long::sum)
             .build();

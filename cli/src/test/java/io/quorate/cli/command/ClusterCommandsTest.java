@@ -219,8 +219,9 @@ class ClusterCommandsTest {
         JsonNode wouldMove = json(ExitCode.OK, "leader", "balance", "--dry-run").path("moves");
         assertThat(wouldMove).isNotEmpty().allMatch(move -> !move.path("moved").asBoolean());
         JsonNode moves = json(ExitCode.OK, "leader", "balance").path("moves");
-        assertThat(moves).hasSameSizeAs(wouldMove).allMatch(move -> move.path("moved")
-                .asBoolean());
+        assertThat(moves)
+                .hasSameSizeAs(wouldMove)
+                .allMatch(move -> move.path("moved").asBoolean());
         String first = moves.get(0).path("shard").asText();
         assertThat(run("leader", "show", first).out())
                 .startsWith(moves.get(0).path("to").asText() + ".");

@@ -180,9 +180,10 @@ class DebugBundleTest {
         nodes.process(2).terminate(TIMEOUT);
         nodes.kill(3);
         await().atMost(TIMEOUT).until(() -> field(events(1), "level").contains("debug"));
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(events(1))
-                .filteredOn(event -> event.path("logger").asText().startsWith("org.apache.ratis"))
-                .anyMatch(event -> event.path("shard").asText().matches("meta|on-raft")));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(events(1))
+                        .filteredOn(event -> event.path("logger").asText().startsWith("org.apache.ratis"))
+                        .anyMatch(event -> event.path("shard").asText().matches("meta|on-raft")));
         Path file = directory.resolve("bundle.zip");
         assertThat(as("writer", "debug bundle --save " + file).err()).contains("needs the role operator");
         assertThat(file).doesNotExist();
@@ -203,9 +204,10 @@ class DebugBundleTest {
         AccessToken token = credentials.token("operator");
         String privateKey = Files.readAllLines(credentials.file("n1.key")).get(1);
         for (Map<String, String> bundle : List.of(files, unpack(directory.resolve("whole.zip")))) {
-            bundle.forEach((name, text) -> assertThat(text.lines()).as(name).noneMatch(line -> Stream.of(
-                            PLANTED, token.secret(), token.sha256(), privateKey)
-                    .anyMatch(line::contains)));
+            bundle.forEach((name, text) -> assertThat(text.lines())
+                    .as(name)
+                    .noneMatch(line -> Stream.of(PLANTED, token.secret(), token.sha256(), privateKey)
+                            .anyMatch(line::contains)));
         }
     }
 

@@ -87,9 +87,10 @@ class DeclaredProtectionTest {
     private static void assertEach(Function<Declared, String> evidence, LocalCluster cluster, String output) {
         for (Declared item : Declared.values()) {
             String text = evidence.apply(item);
-            await(item.name()).atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                            output + cluster.attempt("status").out())
-                    .contains(text));
+            await(item.name())
+                    .atMost(LocalCluster.TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(output + cluster.attempt("status").out()).contains(text));
         }
     }
 

@@ -26,8 +26,9 @@ class DemoProjectRootTest {
         Path file = Files.createFile(directory.resolve("file"));
         for (String home : new String[] {null, directory.resolve("gone").toString(), file.toString()}) {
             assertThatThrownBy(() -> DemoCommand.projectRoot(home))
-                    .isInstanceOfSatisfying(CommandFailure.class, failure -> assertThat(failure.code())
-                            .isEqualTo(ExitCode.USAGE))
+                    .isInstanceOfSatisfying(
+                            CommandFailure.class,
+                            failure -> assertThat(failure.code()).isEqualTo(ExitCode.USAGE))
                     .hasMessageContaining("name a file with --input");
         }
     }

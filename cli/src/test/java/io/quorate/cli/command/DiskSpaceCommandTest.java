@@ -57,9 +57,10 @@ class DiskSpaceCommandTest {
     }
 
     private void awaitRefusal(String command, String text) {
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        nodes.attempt(command + " --timeout 500ms").err())
-                .contains("DISK_FULL", text));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                nodes.attempt(command + " --timeout 500ms").err())
+                        .contains("DISK_FULL", text));
     }
 
     private List<Path> largeTables() throws IOException {

@@ -79,8 +79,9 @@ class DivergedStandbyTest {
         two.b.stopAll();
         two.b.start(1);
         two.a.start(1);
-        WRITTEN.keySet().forEach(shard -> await().atMost(PATIENCE)
-                .until(() -> primary(shard).shipping().standing().fork().isPresent()));
+        WRITTEN.keySet()
+                .forEach(shard -> await().atMost(PATIENCE)
+                        .until(() -> primary(shard).shipping().standing().fork().isPresent()));
     }
 
     @AfterAll
@@ -199,9 +200,10 @@ class DivergedStandbyTest {
     @Test
     void allUnconfirmedEntriesAreSavedIfTheSuccessorIsGone() throws IOException {
         two.atB("shards remove unreachable --yes");
-        await().atMost(PATIENCE).until(() -> CommandRun.of("status", "--server", two.a.address(1))
-                .out()
-                .contains("was removed since"));
+        await().atMost(PATIENCE)
+                .until(() -> CommandRun.of("status", "--server", two.a.address(1))
+                        .out()
+                        .contains("was removed since"));
         assertThat(assertSaved("unreachable").path("exact").asBoolean()).isFalse();
         assertThat(two.atA("salvage list")).contains("a successor that had been removed");
     }

@@ -180,8 +180,9 @@ class GossipCommandsTest {
                             kv.withConsistency(ReadConsistency.LINEARIZABLE).get(KEY))
                     .hasMessageContaining("token");
             assertThatThrownBy(() -> MultiMasterClient.of(client.shard(CARTS)).increment(KEY, 1))
-                    .isInstanceOfSatisfying(KvWriteException.class, refused -> assertThat(refused.mayHaveHappened())
-                            .isFalse());
+                    .isInstanceOfSatisfying(
+                            KvWriteException.class,
+                            refused -> assertThat(refused.mayHaveHappened()).isFalse());
             assertThat(client.orderedWriter(CARTS)
                             .append(KvCommand.delete(KEY).encode())
                             .join())

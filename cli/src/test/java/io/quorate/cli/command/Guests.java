@@ -24,14 +24,20 @@ public final class Guests extends TableApplication {
 
     static final Schema SCHEMA = Schema.builder("guests", Call.class)
             .table(VISITS)
-            .command(Enter.class, (it, state) -> state.insert(
-                            VISITS,
-                            new Visit(
-                                    it.room(), state.revision(), state.caller().toString()))
-                    .caller())
-            .query(Visitors.class, (it, state) -> state.list(VISITS.where(it.room())).stream()
-                    .map(Visit::caller)
-                    .toList())
+            .command(
+                    Enter.class,
+                    (it, state) -> state.insert(
+                                    VISITS,
+                                    new Visit(
+                                            it.room(),
+                                            state.revision(),
+                                            state.caller().toString()))
+                            .caller())
+            .query(
+                    Visitors.class,
+                    (it, state) -> state.list(VISITS.where(it.room())).stream()
+                            .map(Visit::caller)
+                            .toList())
             .query(WhoAmI.class, (it, state) -> state.caller().toString())
             .build();
 

@@ -67,8 +67,9 @@ class HaGuideTest {
     void multiMasterTakesWritesAtItsLastNode() throws Exception {
         try (ManualShell shell = new ManualShell(directory, "/tmp/ha")) {
             List<CommandRun> runs = setUp(shell, "### Multi-master", 3);
-            await().atMost(TwoClusters.PATIENCE).untilAsserted(() -> assertThat(shell.quorate("kv get carts visits"))
-                    .isEqualTo("3"));
+            await().atMost(TwoClusters.PATIENCE)
+                    .untilAsserted(() ->
+                            assertThat(shell.quorate("kv get carts visits")).isEqualTo("3"));
             assertThat(runs.get(2).out()).contains("concern all");
 
             shell.stop("n1", "n2");
@@ -131,8 +132,9 @@ class HaGuideTest {
             assertThat(runs.get(0).out()).contains("n3 ", "does not answer; member of audit, meta, orders");
             assertThat(last(runs)).contains("3 of 3 nodes up", "n1", "n2", "n4");
             // The health monitors learn of the removal at their next poll.
-            Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(shell.quorate("status"))
-                    .doesNotContain("n3"));
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(shell.quorate("status")).doesNotContain("n3"));
 
             List<String> drain = GUIDE.blocks("### Drain a node", "sh");
             shell.run(drain.get(0));

@@ -145,8 +145,9 @@ class HandOverTest {
         run(servers, "kv put " + shard + " saved yes");
         long lsn = admin.typed().leader(new ShardId(shard)).appliedLsn();
         run(servers, "kv put " + shard + " subsequent yes");
-        await().atMost(TIMEOUT).until(() -> admin.typed().slots(new ShardId(shard)).stream()
-                .anyMatch(slot -> slot.name().equals("archive") && slot.confirmed() >= lsn));
+        await().atMost(TIMEOUT)
+                .until(() -> admin.typed().slots(new ShardId(shard)).stream()
+                        .anyMatch(slot -> slot.name().equals("archive") && slot.confirmed() >= lsn));
         CommandRun.run("archive verify " + place);
         run(servers, "restore copy --replicas 1 --archive " + place + " --to-lsn " + lsn);
         assertThat(run(servers, "kv get copy saved")).isEqualTo("yes");
@@ -211,8 +212,9 @@ class HandOverTest {
     }
 
     private static void checkExpiredOnlyIn(LocalCluster nodes, String half, String own, String other) {
-        await().atMost(TIMEOUT).until(() -> nodes.replicas(half).stream()
-                .allMatch(replica -> replica.shipping().timers().pending() == 0));
+        await().atMost(TIMEOUT)
+                .until(() -> nodes.replicas(half).stream()
+                        .allMatch(replica -> replica.shipping().timers().pending() == 0));
         assertThat(run(nodes.servers(3), "kv scan " + half + " --limit 100000")).doesNotContain(own, other);
         expect(ExitCode.REFUSED, "WRONG_SHARD", nodes.servers(3), "kv get " + half + " " + other);
     }
@@ -279,14 +281,17 @@ class HandOverTest {
                 kill(switchover, step -> step.startsWith("sending"));
                 two.atA("standby switchover orders " + b + " --abort");
                 load.awaitMore();
-                killAtEveryStep(switchover, () -> assertThat(isPrimary(atA, "orders") && isPrimary(atB, "orders"))
-                        .isFalse());
+                killAtEveryStep(
+                        switchover,
+                        () -> assertThat(isPrimary(atA, "orders") && isPrimary(atB, "orders"))
+                                .isFalse());
                 load.checkAllIn(key -> moved.shard(ORDERS));
                 assertThat(two.atA("standby switchover orders " + b + " --yes")).endsWith("is its standby");
                 // A runner that was replaced during the switchover may deliver its release of the arbiter only now.
                 int former = atB.typed().leader(ORDERS).life().orElseThrow() - 1;
-                List.of(atA, atB).forEach(site -> NodeModules.calls(site)
-                        .onLeader(ArbiterCalls.REMOVE, new ArbiterCalls.Remove(ORDERS, false, former)));
+                List.of(atA, atB)
+                        .forEach(site -> NodeModules.calls(site)
+                                .onLeader(ArbiterCalls.REMOVE, new ArbiterCalls.Remove(ORDERS, false, former)));
                 assertThat(two.atB("standby list orders")).contains("LEASED", "writes wait for it", "third", "archive");
                 List.of(a, b).forEach(HandOverTest::awaitHealthy);
 

@@ -153,7 +153,8 @@ class LateChangesTest {
     }
 
     private static void assertChanged(Runnable call) {
-        assertThatThrownBy(call::run).isInstanceOfSatisfying(AdminException.class, e -> assertThat(e.error())
-                .isEqualTo("CHANGED"));
+        assertThatThrownBy(call::run)
+                .isInstanceOfSatisfying(
+                        AdminException.class, e -> assertThat(e.error()).isEqualTo("CHANGED"));
     }
 }

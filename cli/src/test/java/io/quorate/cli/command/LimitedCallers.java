@@ -159,8 +159,9 @@ final class LimitedCallers implements AutoCloseable {
                 Reserved.MARK,
                 Bytes.utf8("?"))) {
             assertThatThrownBy(() -> shard.queryAndWait(query), "%s", query)
-                    .isInstanceOfSatisfying(ReadUnavailableException.class, refusal -> assertThat(refusal.reason())
-                            .isEqualTo(RejectReason.PERMISSION_DENIED));
+                    .isInstanceOfSatisfying(
+                            ReadUnavailableException.class,
+                            refusal -> assertThat(refusal.reason()).isEqualTo(RejectReason.PERMISSION_DENIED));
         }
         for (Bytes command : List.of(
                 new Reserved.Insert("orders", List.of()).encode(),
@@ -196,8 +197,10 @@ final class LimitedCallers implements AutoCloseable {
     }
 
     private static void assertDenied(AppendOutcome outcome) {
-        assertThat(outcome).isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
-                .isEqualTo(RejectReason.PERMISSION_DENIED));
+        assertThat(outcome)
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.PERMISSION_DENIED));
     }
 
     private void tryEveryHttpRoute(ShardId shard) throws Exception {
@@ -238,12 +241,17 @@ final class LimitedCallers implements AutoCloseable {
 
     /** A router with the route from before a split must be sent on, and not be denied. */
     void askTheParentOfASplit(ShardId parent) {
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThatThrownBy(() -> webClient
-                        .shard(parent)
-                        .queryAndWait(
-                                new Reserved.Describe().encode(), ReadConsistency.EVENTUAL, ReadPreference.PRIMARY))
-                .isInstanceOfSatisfying(ReadUnavailableException.class, refusal -> assertThat(refusal.reason())
-                        .isIn(RejectReason.STANDBY, RejectReason.UNKNOWN_SHARD)));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThatThrownBy(() -> webClient
+                                .shard(parent)
+                                .queryAndWait(
+                                        new Reserved.Describe().encode(),
+                                        ReadConsistency.EVENTUAL,
+                                        ReadPreference.PRIMARY))
+                        .isInstanceOfSatisfying(
+                                ReadUnavailableException.class,
+                                refusal -> assertThat(refusal.reason())
+                                        .isIn(RejectReason.STANDBY, RejectReason.UNKNOWN_SHARD)));
     }
 
     /** Takes Checkout and Cart away while the connections and two watches are open. */
@@ -255,8 +263,9 @@ final class LimitedCallers implements AutoCloseable {
             assertThat(cart.next(TIMEOUT)).contains(new Order("ann", false));
             credentials.setPolicy(
                     credentials.policy().replace("['Checkout']", "['Settle']").replace("'Cart', ", ""));
-            await().atMost(TIMEOUT).ignoreExceptions().until(() -> web.call(new Settle("ann"))
-                    .paid());
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> web.call(new Settle("ann")).paid());
             assertThatThrownBy(() -> web.call(new Checkout("ann"))).hasMessageContaining("for the command Checkout");
             assertThatThrownBy(() -> cart.next(TIMEOUT)).hasMessageContaining("for the query Cart");
         }

@@ -152,9 +152,12 @@ class LocalPortTest {
 
         assertThat(RECEIVED).contains(BackupOps.BEGIN.name()).doesNotContain(BackupOps.READ.name());
         KvClient after = KvClient.of(node.client().shard(SHARD));
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> IntStream.range(0, 50)
-                .forEach(row -> assertThat(after.get(Bytes.utf8("k" + row)).map(KvEntry::value))
-                        .contains(value(row))));
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> IntStream.range(0, 50)
+                        .forEach(row -> assertThat(
+                                        after.get(Bytes.utf8("k" + row)).map(KvEntry::value))
+                                .contains(value(row))));
         assertThat(SHIPPED_BYTES).hasValueLessThan(value(0).length());
     }
 
@@ -190,8 +193,9 @@ class LocalPortTest {
     }
 
     private String errorOfRead() {
-        return catchThrowableOfType(AdminException.class, () -> NodeModules.calls(admin)
-                        .fetch(ADDRESS, BackupOps.READ, UNKNOWN_COPY))
+        return catchThrowableOfType(
+                        AdminException.class,
+                        () -> NodeModules.calls(admin).fetch(ADDRESS, BackupOps.READ, UNKNOWN_COPY))
                 .error();
     }
 }

@@ -78,9 +78,14 @@ class LongEntryLeaseTest {
     }
 
     private static void assertRolesLast(LocalCluster east, LocalCluster west) {
-        await().during(BEYOND_A_LEASE).atMost(BEYOND_A_LEASE.multipliedBy(3)).until(() -> ENGINES.stream()
-                .allMatch(shard -> !replica(east, shard).shipping().fencing().isFenced()
-                        && replica(west, shard).shipping().standing().standby()));
+        await().during(BEYOND_A_LEASE)
+                .atMost(BEYOND_A_LEASE.multipliedBy(3))
+                .until(() -> ENGINES.stream()
+                        .allMatch(shard -> !replica(east, shard)
+                                        .shipping()
+                                        .fencing()
+                                        .isFenced()
+                                && replica(west, shard).shipping().standing().standby()));
     }
 
     private static ManagedShard replica(LocalCluster site, String shard) {

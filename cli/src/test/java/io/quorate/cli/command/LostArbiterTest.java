@@ -72,7 +72,8 @@ class LostArbiterTest {
     }
 
     private static void awaitLineage(Path data, String text) {
-        await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().until(() -> Files.readString(data.resolve("LINEAGE"))
-                .contains(text));
+        await().atMost(LocalCluster.TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> Files.readString(data.resolve("LINEAGE")).contains(text));
     }
 }

@@ -72,9 +72,10 @@ class LostSuccessorTest {
         start("b");
         nodes.run("standby promote s --yes" + atB);
         start("a");
-        await().atMost(LocalCluster.TIMEOUT).until(() -> nodes.replica("a", "s")
-                .flatMap(replica -> replica.shipping().standing().fork())
-                .isPresent());
+        await().atMost(LocalCluster.TIMEOUT)
+                .until(() -> nodes.replica("a", "s")
+                        .flatMap(replica -> replica.shipping().standing().fork())
+                        .isPresent());
     }
 
     @AfterEach
@@ -216,9 +217,10 @@ class LostSuccessorTest {
         assertThat(nodes.attempt("status" + atA).out())
                 .containsSubsequence("If the successor is lost", "quorate standby promote s ");
         nodes.run("standby promote s --yes" + atA);
-        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                        nodes.attempt("status --json" + atA).out())
-                .containsIgnoringWhitespaces("[\"slots\",\"drop\",\"s\",\"standby\"]"));
+        await().atMost(LocalCluster.TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(nodes.attempt("status --json" + atA).out())
+                                .containsIgnoringWhitespaces("[\"slots\",\"drop\",\"s\",\"standby\"]"));
         nodes.run("slots drop s standby --yes" + atA);
 
         nodes.eventually("status" + atA);

@@ -82,8 +82,9 @@ final class ManualShell implements AutoCloseable {
         if (shown.isPresent()
                 && !shown.get().isIn(printed)
                 && READ.matcher(last).matches()) {
-            await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> shown.get()
-                    .assertIsIn(printed + run(last).get(0).out()));
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() ->
+                            shown.get().assertIsIn(printed + run(last).get(0).out()));
         } else {
             shown.ifPresent(output -> output.assertIsIn(printed));
         }

@@ -71,9 +71,10 @@ class MemberOperationsTest {
             List<ReplicaMove> moves = interrupt("nodes rebalance", "moving shard")
                     .reportAs(RebalanceReport.class)
                     .moves();
-            assertThat(moves).isNotEmpty().allSatisfy(move -> assertThat(
-                            admin.members(move.shard()).roles())
-                    .containsKey(new NodeId("n4")));
+            assertThat(moves)
+                    .isNotEmpty()
+                    .allSatisfy(move ->
+                            assertThat(admin.members(move.shard()).roles()).containsKey(new NodeId("n4")));
 
             abortADrain();
             assertThat(interrupt("nodes drain n1", "moving shard")
@@ -145,8 +146,10 @@ class MemberOperationsTest {
                 CommandRun.of(full("nodes replace n1 " + nodes.address(4)).split(" "));
         assertThat(conflict.status()).as("%s", conflict).isEqualTo(ExitCode.REFUSED.status());
         assertThat(conflict.err()).contains(id);
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20)).until(() -> operations.get(id).progress().stream()
-                .anyMatch(line -> line.contains("receives the shard")));
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(20))
+                .until(() ->
+                        operations.get(id).progress().stream().anyMatch(line -> line.contains("receives the shard")));
 
         assertThat(run("operations abort " + id))
                 .contains("stays in the cluster")
@@ -162,8 +165,9 @@ class MemberOperationsTest {
 
     private void assertVoters(String... names) {
         Map<NodeId, Role> voters = Stream.of(names).collect(Collectors.toMap(NodeId::new, name -> Role.VOTER));
-        await().atMost(TIMEOUT).untilAsserted(() -> shards().forEach(
-                        shard -> assertThat(admin.members(shard).roles()).isEqualTo(voters)));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> shards().forEach(shard ->
+                        assertThat(admin.members(shard).roles()).isEqualTo(voters)));
     }
 
     private void wipe(int node) throws Exception {

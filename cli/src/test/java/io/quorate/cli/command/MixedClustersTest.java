@@ -91,8 +91,9 @@ class MixedClustersTest {
     }
 
     private static void assertWrongCluster(ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(AdminException.class, e -> assertThat(e.error())
-                .isEqualTo("WRONG_CLUSTER"));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        AdminException.class, e -> assertThat(e.error()).isEqualTo("WRONG_CLUSTER"));
     }
 
     @Test
@@ -114,8 +115,9 @@ class MixedClustersTest {
                     .isInstanceOf(ReadUnavailableException.class)
                     .hasMessageContainingAll(idOfA.toString(), idOfB.toString());
             assertThat(client.shard(new ShardId("other")).appendAndWait(Bytes.utf8("x")))
-                    .isInstanceOfSatisfying(AppendOutcome.Rejected.class, rejected -> assertThat(rejected.reason())
-                            .isEqualTo(RejectReason.WRONG_IDENTITY));
+                    .isInstanceOfSatisfying(
+                            AppendOutcome.Rejected.class,
+                            rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.WRONG_IDENTITY));
         }
     }
 

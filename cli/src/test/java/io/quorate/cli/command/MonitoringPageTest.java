@@ -82,16 +82,17 @@ class MonitoringPageTest {
         nodes.eventually(Tickets.buy("fair", ""));
         nodes.expect(ExitCode.REFUSED, Tickets.buy("fair", "sold-out"));
         nodes.run("tables call fair Holds {\"owner\":\"ann\"}");
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
-                        nodes.run("tables requests fair --sort calls").lines().map(line -> line.replaceFirst(
-                                        "(\\d+) +\\d+ +[\\d.]+", "$1")
-                                .replaceAll(" +", " ")))
-                .containsExactly(
-                        "REQUEST KIND CALLS HANDLER us P99 ms REFUSALS",
-                        "Buy command 2 sold-out: 1",
-                        "Holds query 1",
-                        "Lapse timer 1",
-                        "Notify message 1"));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(nodes.run("tables requests fair --sort calls")
+                                .lines()
+                                .map(line -> line.replaceFirst("(\\d+) +\\d+ +[\\d.]+", "$1")
+                                        .replaceAll(" +", " ")))
+                        .containsExactly(
+                                "REQUEST KIND CALLS HANDLER us P99 ms REFUSALS",
+                                "Buy command 2 sold-out: 1",
+                                "Holds query 1",
+                                "Lapse timer 1",
+                                "Notify message 1"));
     }
 
     private void createShardWithEveryFeature(String servers) throws IOException {

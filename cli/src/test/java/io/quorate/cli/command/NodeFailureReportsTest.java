@@ -63,9 +63,11 @@ class NodeFailureReportsTest {
         run("nodes add " + nodes.address(2) + server);
         await().atMost(TIMEOUT).until(() -> daemon.node().host().isPresent());
         assertThat(health(port).statusCode()).isEqualTo(200);
-        await("a node without shards leads to the metadata").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        attempt("status --server " + nodes.address(2)).out())
-                .containsPattern("meta +leader"));
+        await("a node without shards leads to the metadata")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                attempt("status --server " + nodes.address(2)).out())
+                        .containsPattern("meta +leader"));
 
         run("nodes remove n2 --yes" + server);
         await().atMost(TIMEOUT).until(() -> health(port).statusCode() == 503);
@@ -105,9 +107,10 @@ class NodeFailureReportsTest {
         nodes.start(4, "drain: 1s\ndiskReserve: 1000000GiB\n");
 
         for (String line : new String[] {"peers list full", "kv put full k v", "kv get full k"}) {
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                            attempt(line + " --timeout 1s" + server).err())
-                    .containsPattern("quorate: .*full on n4: the disk of .* less than the reserve"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(
+                                    attempt(line + " --timeout 1s" + server).err())
+                            .containsPattern("quorate: .*full on n4: the disk of .* less than the reserve"));
         }
     }
 }

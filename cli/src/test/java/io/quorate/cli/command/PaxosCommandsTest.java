@@ -98,10 +98,11 @@ class PaxosCommandsTest {
     }
 
     private void awaitCopies() {
-        await("both halves have everything").atMost(TwoClusters.PATIENCE).untilAsserted(() -> assertThat(
-                        nodes.run("standby list whole"))
-                .containsPattern("(?m)^low .*, 0 entries behind")
-                .containsPattern("(?m)^high .*, 0 entries behind"));
+        await("both halves have everything")
+                .atMost(TwoClusters.PATIENCE)
+                .untilAsserted(() -> assertThat(nodes.run("standby list whole"))
+                        .containsPattern("(?m)^low .*, 0 entries behind")
+                        .containsPattern("(?m)^high .*, 0 entries behind"));
     }
 
     private static JsonNode json(String text) throws IOException {

@@ -186,8 +186,9 @@ class PrometheusScrapeTest {
 
     @Test
     void anIdleClusterRaisesNoAlertAndItsAgesDoNotGrow() {
-        eventually().during(Duration.ofSeconds(6)).untilAsserted(() -> assertThat(prometheus.query(ALERTS))
-                .isEmpty());
+        eventually()
+                .during(Duration.ofSeconds(6))
+                .untilAsserted(() -> assertThat(prometheus.query(ALERTS)).isEmpty());
 
         for (String age : List.of("archive_age", "standby_lag", "gossip_silence")) {
             awaitSeries("max(idelta(quorate_" + age + "_seconds[10s])) <= 0");
@@ -217,19 +218,20 @@ class PrometheusScrapeTest {
     void aKilledNodeFiresAlertsAndOnlyShardsWithoutAMajorityLackALeader() throws Exception {
         full.kill(3);
 
-        eventually().untilAsserted(() -> assertThat(firingSummaries())
-                .contains(
-                        "Prometheus cannot scrape " + targets.get(2) + ".",
-                        "7 replica(s) have failed.",
-                        "The cluster has 1 finding(s) of the kind node_down.",
-                        "The cluster has 3 finding(s) of the kind shard_down.",
-                        "4 shard(s) have a member that is not ready.",
-                        "1 shard(s) have all their replicas on failed nodes.",
-                        "Automatic failover is blocked by no_candidate.")
-                .filteredOn(summary -> summary.contains("no leader"))
-                .containsExactlyInAnyOrder(
-                        "Shard raft-pair has no leader, and takes no writes.",
-                        "Shard paxos-pair has no leader, and takes no writes."));
+        eventually()
+                .untilAsserted(() -> assertThat(firingSummaries())
+                        .contains(
+                                "Prometheus cannot scrape " + targets.get(2) + ".",
+                                "7 replica(s) have failed.",
+                                "The cluster has 1 finding(s) of the kind node_down.",
+                                "The cluster has 3 finding(s) of the kind shard_down.",
+                                "4 shard(s) have a member that is not ready.",
+                                "1 shard(s) have all their replicas on failed nodes.",
+                                "Automatic failover is blocked by no_candidate.")
+                        .filteredOn(summary -> summary.contains("no leader"))
+                        .containsExactlyInAnyOrder(
+                                "Shard raft-pair has no leader, and takes no writes.",
+                                "Shard paxos-pair has no leader, and takes no writes."));
         assertThat(prometheus.get("rules").findValuesAsText("health"))
                 .hasSameSizeAs(MonitoringFiles.ruleQueries())
                 .containsOnly("ok");

@@ -165,9 +165,10 @@ class RaidTierTest {
                 assertNotReplacedByFewerChunks(objects.store());
             }
             cluster.json(ExitCode.OK, "slots", "drop", "events", "reader", "--yes");
-            await().atMost(PATIENCE).until(() -> cluster.json(ExitCode.OK, "raid", "status", "events")
-                    .path("files")
-                    .isEmpty());
+            await().atMost(PATIENCE)
+                    .until(() -> cluster.json(ExitCode.OK, "raid", "status", "events")
+                            .path("files")
+                            .isEmpty());
         }
     }
 

@@ -79,9 +79,11 @@ class RebalanceUnderLoadTest {
             Runnable idle = () -> await().pollDelay(PHASE).forever().until(() -> true);
             measure("warming up", idle);
             measure("before", idle);
-            measure("during", () -> assertThat(ok("nodes rebalance").lines())
-                    .filteredOn(line -> line.contains("moved from"))
-                    .hasSize(6));
+            measure(
+                    "during",
+                    () -> assertThat(ok("nodes rebalance").lines())
+                            .filteredOn(line -> line.contains("moved from"))
+                            .hasSize(6));
             measure("after", idle);
             writing.set(false);
             writers.forEach((keys, written) -> await().atMost(Duration.ofMinutes(1))

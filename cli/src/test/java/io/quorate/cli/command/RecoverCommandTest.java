@@ -68,10 +68,18 @@ class RecoverCommandTest {
                         .findValuesAsText("treatment"))
                 .containsExactly("REBUILD", "REBUILD", "REBUILD");
         assertThat(directory.resolve("n1/shards/RECOVERY")).doesNotExist();
-        Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
-                        CommandRun.of("leader", "show", "orders", "--server", cluster.address(1), "--timeout", "500ms")
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(CommandRun.of(
+                                        "leader",
+                                        "show",
+                                        "orders",
+                                        "--server",
+                                        cluster.address(1),
+                                        "--timeout",
+                                        "500ms")
                                 .err())
-                .contains("quorate recover", "NO_LEADER"));
+                        .contains("quorate recover", "NO_LEADER"));
     }
 
     private void assertANewArchiveRestores() {
@@ -110,10 +118,13 @@ class RecoverCommandTest {
         assertThat(cluster.attempt("status").out())
                 .contains("orders has 1 of its 3 voters", "meta has 1 of its 3 voters");
         cluster.giveUpLostVoters();
-        Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                        cluster.json(ExitCode.PARTLY, "status").path("findings").findValuesAsText("code"))
-                .as("the file has one of its three copies")
-                .containsExactly("stripes_degraded"));
+        Awaitility.await()
+                .atMost(LocalCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(cluster.json(ExitCode.PARTLY, "status")
+                                .path("findings")
+                                .findValuesAsText("code"))
+                        .as("the file has one of its three copies")
+                        .containsExactly("stripes_degraded"));
     }
 
     private CommandRun ok(String line) {

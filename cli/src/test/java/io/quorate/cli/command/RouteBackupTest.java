@@ -136,10 +136,12 @@ class RouteBackupTest {
                 List.of(directory.toString()),
                 place -> new Place(new DirectoryArchiveStore(Path.of(place)), place.endsWith("adopted")),
                 Optional.empty());
-        return new LocalCluster(directory.resolve(name), NodeStarter.servers(node -> QuorateServer.builder(
-                                node.applications(ApplicationCatalog.builtIn().with(() -> new TableApplication(BANK))))
-                        .failover()
-                        .backups(settings)))
+        return new LocalCluster(
+                        directory.resolve(name),
+                        NodeStarter.servers(node -> QuorateServer.builder(node.applications(
+                                        ApplicationCatalog.builtIn().with(() -> new TableApplication(BANK))))
+                                .failover()
+                                .backups(settings)))
                 .init(count);
     }
 
@@ -238,8 +240,9 @@ class RouteBackupTest {
             assertThat(restored.backup().provenRoutes()).containsExactly("bank");
             assertThat(restored.warnings()).noneMatch(warning -> warning.contains("message"));
             TableClient bank = TableClient.of(BANK, Router.open(otherClient, "bank"));
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(other.run("tables list bank"))
-                    .contains("messages: 0 pending"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(other.run("tables list bank")).contains("messages: 0 pending"));
             assertThat(bank.call(new Total())).isZero();
         }
     }

@@ -178,13 +178,15 @@ class S3ArchiveTest {
                             .status())
                     .isEqualTo(ExitCode.REFUSED.status());
             run("backup schedule s3://bucket/hourly/a --every 1s --keep 1" + at);
-            await("the first backup expires").atMost(PATIENCE).until(() -> !store.list("backup-1/expired")
-                    .isEmpty());
+            await("the first backup expires")
+                    .atMost(PATIENCE)
+                    .until(() -> !store.list("backup-1/expired").isEmpty());
             run("kv put orders late yes" + at);
             Instant written = Instant.now();
             Backups backups = Backups.in(store).withKey(ArchiveKey.read(key));
-            await().atMost(PATIENCE).until(() -> backups.list().stream()
-                    .anyMatch(backup -> backup.started().isAfter(written)));
+            await().atMost(PATIENCE)
+                    .until(() -> backups.list().stream()
+                            .anyMatch(backup -> backup.started().isAfter(written)));
             run("backup schedule --remove" + at);
         }
         assertThat(store.list("backup-1/data/"))

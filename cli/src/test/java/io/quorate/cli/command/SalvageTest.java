@@ -178,9 +178,9 @@ class SalvageTest {
 
         try (ClusterAdmin admin =
                 new ClusterAdmin(addresses.subList(0, 1), Optional.empty(), LocalCluster.TIMEOUT, line -> {})) {
-            ClusterSalvage salvage =
-                    new ClusterSalvage(NodeModules.calls(admin), waiting -> assertThatCode(() -> start(2))
-                            .doesNotThrowAnyException());
+            ClusterSalvage salvage = new ClusterSalvage(
+                    NodeModules.calls(admin),
+                    waiting -> assertThatCode(() -> start(2)).doesNotThrowAnyException());
 
             assertThat(salvage.discard(replica)).as("what is left to do").isEmpty();
         }

@@ -82,9 +82,10 @@ class SecondClusterTest {
                 .doesNotContain("\"init\"");
         CommandRun.run("repair" + atOthers);
         assertThat(CommandRun.run("kv get s old" + atFirst).out()).contains("kept");
-        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                        nodes.attempt("status --json" + atOthers).out())
-                .contains("replica_set_aside"));
+        await().atMost(LocalCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                nodes.attempt("status --json" + atOthers).out())
+                        .contains("replica_set_aside"));
 
         String id = new SetAsideDirectory(directory.resolve("n1")).ids().get(0);
         CommandRun.run("salvage read " + id + " --save " + directory.resolve("saved") + atOthers);

@@ -57,8 +57,9 @@ class SecuredBootstrapTest {
         daemon.node().awaitFormed(TIMEOUT);
         Bytes put = KvCommand.put(Bytes.utf8("k"), Bytes.EMPTY).encode();
         assertThat(daemon.node().client().shard(new ShardId("orders")).appendAndWait(put, WriteConcern.ALL, TIMEOUT))
-                .isInstanceOfSatisfying(AppendOutcome.Committed.class, done -> assertThat(done.missing())
-                        .isEmpty());
+                .isInstanceOfSatisfying(
+                        AppendOutcome.Committed.class,
+                        done -> assertThat(done.missing()).isEmpty());
     }
 
     private NodeDaemon start(int node, String disk, TrialCredentials credentials) throws IOException {

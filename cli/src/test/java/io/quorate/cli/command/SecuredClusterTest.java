@@ -216,8 +216,9 @@ class SecuredClusterTest {
         try (QuorateClient writer = clientOf("writer");
                 QuorateClient operator = clientOf("operator")) {
             assertThat(writer.shard(shard).appendAndWait(request))
-                    .isInstanceOfSatisfying(AppendOutcome.Rejected.class, rejected -> assertThat(rejected.reason())
-                            .isEqualTo(RejectReason.PERMISSION_DENIED));
+                    .isInstanceOfSatisfying(
+                            AppendOutcome.Rejected.class,
+                            rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.PERMISSION_DENIED));
             assertThat(operator.shard(shard).appendAndWait(request)).asString().doesNotContain("PERMISSION_DENIED");
             assertThatThrownBy(() -> writer.shard(shard).queryAndWait(request))
                     .as("kv finds it malformed")
@@ -233,8 +234,9 @@ class SecuredClusterTest {
         try (QuorateClient writer = clientOf("writer");
                 QuorateClient operator = clientOf("operator")) {
             assertThat(writer.shard(shard).appendAndWait(request))
-                    .isInstanceOfSatisfying(AppendOutcome.Rejected.class, rejected -> assertThat(rejected.reason())
-                            .isEqualTo(RejectReason.PERMISSION_DENIED));
+                    .isInstanceOfSatisfying(
+                            AppendOutcome.Rejected.class,
+                            rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.PERMISSION_DENIED));
             assertThat(AUDITED).noneMatch(line -> line.contains("correcting a row"));
             assertThat(operator.shard(shard).appendAndWait(request)).asString().doesNotContain("PERMISSION_DENIED");
         }

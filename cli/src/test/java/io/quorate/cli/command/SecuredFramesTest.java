@@ -155,8 +155,10 @@ class SecuredFramesTest {
                     .update(AccessPolicy.builder()
                             .certificate("n*", AccessRole.NODE)
                             .build());
-            assertThat(put.get()).isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
-                    .isEqualTo(RejectReason.PERMISSION_DENIED));
+            assertThat(put.get())
+                    .isInstanceOfSatisfying(
+                            Rejected.class,
+                            rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.PERMISSION_DENIED));
         } finally {
             NODES.get(0).access().update(POLICY);
         }

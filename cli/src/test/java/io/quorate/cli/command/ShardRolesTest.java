@@ -247,8 +247,12 @@ class ShardRolesTest {
                 Lsn.ZERO,
                 LogRecord.sessionless(EntryKind.STATE, part.encode(Compression.LZ4)));
 
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        node.standbys().orElseThrow().take(request).join().message())
-                .contains("must not contain slots"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(node.standbys()
+                                .orElseThrow()
+                                .take(request)
+                                .join()
+                                .message())
+                        .contains("must not contain slots"));
     }
 }

@@ -82,8 +82,9 @@ class StandbyGuideTest {
             assertThat(run(back.get(0)).out()).contains("2 entries behind entry");
 
             assertThat(Files.readAllLines(directory.resolve("lost")))
-                    .satisfiesExactly(line -> assertThat(line).contains("lost 1"), line -> assertThat(line)
-                            .contains("lost 2"));
+                    .satisfiesExactly(
+                            line -> assertThat(line).contains("lost 1"),
+                            line -> assertThat(line).contains("lost 2"));
             run(back.get(1));
             two.awaitSentBy(b);
         }
@@ -117,10 +118,11 @@ class StandbyGuideTest {
     }
 
     private static void awaitFork(String servers) {
-        await("it has heard of its successor").atMost(PATIENCE).until(() -> CommandRun.of(
-                        "status", "--json", "--server", servers)
-                .out()
-                .matches("(?s).*\"fork\" ?: ?\\d.*"));
+        await("it has heard of its successor")
+                .atMost(PATIENCE)
+                .until(() -> CommandRun.of("status", "--json", "--server", servers)
+                        .out()
+                        .matches("(?s).*\"fork\" ?: ?\\d.*"));
     }
 
     @Test

@@ -96,8 +96,9 @@ class StandbyRejoinTest {
         SHARDS.forEach(shard -> nodes.run("standby promote " + shard + " --yes" + AT_B));
         startA();
         admin = ClusterAdmin.of(ADDRESSES.get(0));
-        await().atMost(LocalCluster.TIMEOUT).until(() -> SHARDS.stream()
-                .allMatch(shard -> leader(shard).fork().isPresent()));
+        await().atMost(LocalCluster.TIMEOUT)
+                .until(() ->
+                        SHARDS.stream().allMatch(shard -> leader(shard).fork().isPresent()));
     }
 
     private static void startA() throws IOException {
@@ -182,8 +183,9 @@ class StandbyRejoinTest {
         nodes.startAt("a1", ADDRESSES.get(0));
         nodes.startAt("a3", ADDRESSES.get(2));
 
-        await().atMost(LocalCluster.TIMEOUT).until(() -> admin.typed().shards().stream()
-                .noneMatch(shard -> shard.descriptor().shard().value().equals("blocked")));
+        await().atMost(LocalCluster.TIMEOUT)
+                .until(() -> admin.typed().shards().stream()
+                        .noneMatch(shard -> shard.descriptor().shard().value().equals("blocked")));
         String unfinished = status();
 
         assertThat(nodes.run("standby rejoin blocked --yes --save " + directory.resolve("unused") + AT_A))

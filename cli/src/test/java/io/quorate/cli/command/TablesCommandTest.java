@@ -50,8 +50,10 @@ class TablesCommandTest {
                     .table(NOTES)
                     .table(Table.of("orders", OrderKey.class, Order.class))
                     .index(NOTES.index("by-text", "text"))
-                    .query(Has.class, (has, state) -> state.get(NOTES, new NoteKey(has.author(), has.number()))
-                            .isPresent())
+                    .query(
+                            Has.class,
+                            (has, state) -> state.get(NOTES, new NoteKey(has.author(), has.number()))
+                                    .isPresent())
                     .allowImports()
                     .build());
         }

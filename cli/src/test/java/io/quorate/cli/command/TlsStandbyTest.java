@@ -73,8 +73,9 @@ class TlsStandbyTest {
 
     private static void assertBothRefuse(TwoClusters two) {
         for (String problem : List.of("PROBLEM: node at .*certificate", "PROBLEM: https:.*certificate")) {
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(two.atA("standby list orders"))
-                    .containsPattern(problem));
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> assertThat(two.atA("standby list orders")).containsPattern(problem));
         }
         for (String name : List.of("orders", "second")) {
             ManagedShard standby = two.b.replicas(name).get(0);

@@ -57,8 +57,9 @@ final class TutorialTerminal implements AutoCloseable {
         bash.getOutputStream()
                 .write((block.replace("127.0.0.1", host) + "echo " + prompt).getBytes(StandardCharsets.UTF_8));
         bash.getOutputStream().flush();
-        await(block).atMost(Duration.ofMinutes(5)).until(() -> Files.readString(screen)
-                .contains(prompt));
+        await(block)
+                .atMost(Duration.ofMinutes(5))
+                .until(() -> Files.readString(screen).contains(prompt));
         return Files.readString(screen).substring(start);
     }
 
@@ -67,8 +68,10 @@ final class TutorialTerminal implements AutoCloseable {
         List<ProcessHandle> started = bash.descendants().toList();
         bash.destroyForcibly();
         started.forEach(ProcessHandle::destroyForcibly);
-        await("the nodes have ended").atMost(TwoClusters.PATIENCE).until(() -> started.stream()
-                .allMatch(process -> process.info().command().isEmpty()));
+        await("the nodes have ended")
+                .atMost(TwoClusters.PATIENCE)
+                .until(() -> started.stream()
+                        .allMatch(process -> process.info().command().isEmpty()));
     }
 
     private static String absoluteClassPath() {

@@ -67,10 +67,11 @@ final class TwoClusters implements AutoCloseable {
 
     /** The same by a command that lists them. */
     static void awaitAll(String list) {
-        await("the standbys have everything").atMost(PATIENCE).untilAsserted(() -> assertThat(
-                        run(list).out().lines())
-                .isNotEmpty()
-                .allMatch(line -> line.contains(", 0 entries behind")));
+        await("the standbys have everything")
+                .atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(run(list).out().lines())
+                        .isNotEmpty()
+                        .allMatch(line -> line.contains(", 0 entries behind")));
     }
 
     @Override

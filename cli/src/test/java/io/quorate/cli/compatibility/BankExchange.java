@@ -109,9 +109,10 @@ final class BankExchange {
     }
 
     private void awaitGain(Build reader, String loser, String winner, long cents) {
-        eventually().untilAsserted(() -> assertThat(List.of(balance(reader, loser), balance(reader, winner)))
-                .as("the balances of %s and %s", loser, winner)
-                .containsExactly(OPENING_CENTS - cents, OPENING_CENTS + cents));
+        eventually()
+                .untilAsserted(() -> assertThat(List.of(balance(reader, loser), balance(reader, winner)))
+                        .as("the balances of %s and %s", loser, winner)
+                        .containsExactly(OPENING_CENTS - cents, OPENING_CENTS + cents));
     }
 
     private long balance(Build reader, String name) throws IOException {

@@ -197,8 +197,10 @@ final class ClusterScenario {
         long last = cli.run("log append events --input @/lines" + at)
                 .path("lastLsn")
                 .asLong();
-        cli.until(OK, "standby list events" + at, answer -> answer.findValues("confirmed").stream()
-                .allMatch(lsn -> lsn.asLong() >= last));
+        cli.until(
+                OK,
+                "standby list events" + at,
+                answer -> answer.findValues("confirmed").stream().allMatch(lsn -> lsn.asLong() >= last));
         cli.run("archive list @/archive");
         cli.run("archive verify @/archive");
         cli.run("restore restored --archive @/archive --nodes n3 --to-lsn " + last + at);

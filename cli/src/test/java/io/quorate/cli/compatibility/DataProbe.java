@@ -41,16 +41,13 @@ public final class DataProbe {
     public static JsonNode of(String line) {
         String[] words = line.split(" ");
         try {
-            Object answer =
-                    switch (words[0]) {
-                        case "append" ->
-                            append(new ShardId(words[1]), new IdempotencyKey(words[2]), words[3], words[4]);
-                        case "value" -> value(new ShardId(words[1]), Bytes.utf8(words[2]), words[3]);
-                        case "facts" -> facts(Path.of(words[1]));
-                        case "lines" ->
-                            JSON.readTree("[" + String.join(",", Files.readAllLines(Path.of(words[1]))) + "]");
-                        default -> throw new IllegalArgumentException("there is no probe named " + words[0]);
-                    };
+            Object answer = switch (words[0]) {
+                case "append" -> append(new ShardId(words[1]), new IdempotencyKey(words[2]), words[3], words[4]);
+                case "value" -> value(new ShardId(words[1]), Bytes.utf8(words[2]), words[3]);
+                case "facts" -> facts(Path.of(words[1]));
+                case "lines" -> JSON.readTree("[" + String.join(",", Files.readAllLines(Path.of(words[1]))) + "]");
+                default -> throw new IllegalArgumentException("there is no probe named " + words[0]);
+            };
             // A number has the same node type as in a recorded answer only after it is parsed.
             return JSON.readTree(JSON.writeValueAsString(answer));
         } catch (IOException e) {

@@ -73,8 +73,9 @@ class ForeignClassPathsTest {
             assertThat(results)
                     .hasSize(9)
                     .endsWith("data directory: [false]", "admin: [1, false]", "own server: [true]");
-            assertThat(results.subList(0, 6)).allSatisfy(result -> assertThat(result)
-                    .contains("unsupported Apache Ratis", "found " + version, "Use version"));
+            assertThat(results.subList(0, 6))
+                    .allSatisfy(result ->
+                            assertThat(result).contains("unsupported Apache Ratis", "found " + version, "Use version"));
             assertThat(server.node().identity().cluster()).isPresent();
         }
     }

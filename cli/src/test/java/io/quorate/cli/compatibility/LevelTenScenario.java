@@ -81,8 +81,10 @@ final class LevelTenScenario {
 
     private void schedule() {
         cli.run("backup schedule @/places/scheduled --every 1h --keep 2" + at);
-        cli.until(OK, "backup schedule" + at, answer -> answer.at("/schedule/lastComplete")
-                .isTextual());
+        cli.until(
+                OK,
+                "backup schedule" + at,
+                answer -> answer.at("/schedule/lastComplete").isTextual());
         cli.run("backup list @/places/scheduled");
         cli.run("backup verify @/places/scheduled");
         api.schedule();

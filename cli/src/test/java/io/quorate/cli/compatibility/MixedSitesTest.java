@@ -83,10 +83,11 @@ class MixedSitesTest {
         }
 
         void awaitFence(String shard) {
-            eventually().untilAsserted(() -> assertThat(
-                            CommandReply.of("kv put " + shard + " late x --server " + address, directory)
-                                    .toString())
-                    .contains("is a standby"));
+            eventually()
+                    .untilAsserted(() -> assertThat(
+                                    CommandReply.of("kv put " + shard + " late x --server " + address, directory)
+                                            .toString())
+                            .contains("is a standby"));
         }
 
         void attach(String shard, Site standby) throws IOException {

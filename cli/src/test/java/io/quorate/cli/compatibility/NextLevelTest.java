@@ -92,10 +92,11 @@ class NextLevelTest {
         run("b", "backup restore @/backup --only saved");
 
         assertThat(run("b", "kv get saved key").path("value").asText()).isEqualTo("restored");
-        eventually().untilAsserted(() -> assertThat(run("b", "kv get primary key --consistency eventual")
-                        .path("value")
-                        .asText())
-                .isEqualTo("shipped"));
+        eventually()
+                .untilAsserted(() -> assertThat(run("b", "kv get primary key --consistency eventual")
+                                .path("value")
+                                .asText())
+                        .isEqualTo("shipped"));
         assertThat(levels("b")).isEqualTo(Map.of("meta", NEXT, "primary", NEXT, "saved", NEXT));
     }
 

@@ -103,11 +103,12 @@ class ReleaseUpgradeTest {
         written.addAll(acknowledged(current));
         Collections.sort(written);
         for (String address : servers.split(",")) {
-            eventually().untilAsserted(() -> assertThat(
-                            current.run("kv scan gossip --limit 1000000 --server " + address, directory)
-                                    .findValuesAsText("value"))
-                    .as("gossip writes at %s", address)
-                    .isEqualTo(written));
+            eventually()
+                    .untilAsserted(() -> assertThat(
+                                    current.run("kv scan gossip --limit 1000000 --server " + address, directory)
+                                            .findValuesAsText("value"))
+                            .as("gossip writes at %s", address)
+                            .isEqualTo(written));
         }
     }
 
@@ -307,9 +308,10 @@ class ReleaseUpgradeTest {
                 .isEqualTo("value");
         run(reader, "raid get " + shard + " file --save @/" + shard);
         assertThat(directory.resolve(shard)).hasBinaryContent(content);
-        eventually().untilAsserted(() -> assertThat(
-                        run(reader, "nodes list").path("nodes").findValuesAsText("answers"))
-                .containsExactly("true", "true", "true"));
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(run(reader, "nodes list").path("nodes").findValuesAsText("answers"))
+                                .containsExactly("true", "true", "true"));
         exchangeOnPaxosAndGossip(writer, reader, shard);
         levelNine.exchange(writer, reader, shard);
         tables.exchange(writer, reader);
@@ -327,13 +329,15 @@ class ReleaseUpgradeTest {
     }
 
     private void assertHealthOfAllNodes() {
-        eventually().untilAsserted(() -> assertThat(
-                        run(current, "status").at("/health/nodes").findValuesAsText("cause"))
-                .containsExactly("NONE", "NONE", "NONE"));
-        eventually().untilAsserted(() -> assertThat(run(current, "status").path("nodes"))
-                .filteredOn(node -> node.has("release"))
-                .extracting(node -> node.path("node").asText())
-                .containsExactlyInAnyOrderElementsOf(NODES));
+        eventually()
+                .untilAsserted(() -> assertThat(
+                                run(current, "status").at("/health/nodes").findValuesAsText("cause"))
+                        .containsExactly("NONE", "NONE", "NONE"));
+        eventually()
+                .untilAsserted(() -> assertThat(run(current, "status").path("nodes"))
+                        .filteredOn(node -> node.has("release"))
+                        .extracting(node -> node.path("node").asText())
+                        .containsExactlyInAnyOrderElementsOf(NODES));
     }
 
     private void awaitHealthy(Build build) {

@@ -240,10 +240,12 @@ class StoredDataTest {
     }
 
     private static void awaitFinding(String context, String command, String recorded) {
-        Recorder.eventually().untilAsserted(() -> assertThat(
-                        CommandReply.of(command, DataFixture.ROOT).json().path("findings"))
-                .as("%s", context)
-                .anySatisfy(finding -> assertMatch(context, recorded, finding)));
+        Recorder.eventually()
+                .untilAsserted(() -> assertThat(CommandReply.of(command, DataFixture.ROOT)
+                                .json()
+                                .path("findings"))
+                        .as("%s", context)
+                        .anySatisfy(finding -> assertMatch(context, recorded, finding)));
     }
 
     private static void assertSameContent(String context, String[] files) {

@@ -46,11 +46,12 @@ final class TableExchange {
             String shard = shard(engine);
             run(writer, "tables import " + shard + " books --input @/books.jsonl");
             run(writer, "app append " + shard + " " + LEND + " --encoding hex");
-            eventually().untilAsserted(() -> assertThat(
-                            run(reader, "app query " + shard + " " + SUMMARY + " --encoding hex")
-                                    .path("value")
-                                    .asText())
-                    .contains("table " + kept + "/", "by-year " + kept + "/", "by-number " + kept + "/"));
+            eventually()
+                    .untilAsserted(() -> assertThat(
+                                    run(reader, "app query " + shard + " " + SUMMARY + " --encoding hex")
+                                            .path("value")
+                                            .asText())
+                            .contains("table " + kept + "/", "by-year " + kept + "/", "by-number " + kept + "/"));
             assertThat(run(reader, "tables get " + shard + " books a 101")
                             .at("/row/year")
                             .asInt())

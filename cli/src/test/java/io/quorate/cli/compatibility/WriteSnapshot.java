@@ -19,17 +19,16 @@ final class WriteSnapshot {
         Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> failure.printStackTrace(System.err));
         Path file = Path.of(args[0]);
         Path directory = Path.of(args[2]);
-        Snapshot snapshot =
-                switch (file.getFileName().toString()) {
-                    case "commands.txt" -> DeclaredInterface.take(Path.of(args[1]), directory);
-                    case "openapi.txt" -> OpenApiFacts.take();
-                    case "answers.txt" -> ClusterScenario.take(directory);
-                    case "operations.txt" -> OperationsScenario.take(directory);
-                    case "maintenance.txt" -> MaintenanceScenario.take(directory);
-                    case "level-ten.txt" -> LevelTenScenario.take(directory);
-                    case "benchmarks.txt" -> ProcessScenario.take(directory);
-                    default -> throw new IllegalArgumentException("no snapshot is named " + file.getFileName());
-                };
+        Snapshot snapshot = switch (file.getFileName().toString()) {
+            case "commands.txt" -> DeclaredInterface.take(Path.of(args[1]), directory);
+            case "openapi.txt" -> OpenApiFacts.take();
+            case "answers.txt" -> ClusterScenario.take(directory);
+            case "operations.txt" -> OperationsScenario.take(directory);
+            case "maintenance.txt" -> MaintenanceScenario.take(directory);
+            case "level-ten.txt" -> LevelTenScenario.take(directory);
+            case "benchmarks.txt" -> ProcessScenario.take(directory);
+            default -> throw new IllegalArgumentException("no snapshot is named " + file.getFileName());
+        };
         List<String> lines = new ArrayList<>(snapshot.lines());
         if (Files.exists(file)) {
             lines.retainAll(Files.readAllLines(file));

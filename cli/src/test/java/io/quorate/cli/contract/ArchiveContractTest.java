@@ -37,10 +37,11 @@ class ArchiveContractTest extends CopyContract {
         source.command("archive start %s " + archive.place).required();
 
         Set<Code> alarms = archive.alarms();
-        eventually("only a loss").until(() -> source.findings().stream()
-                .filter(alarms::contains)
-                .toList()
-                .equals(List.of(Code.POSSIBLE_LOSS)));
+        eventually("only a loss")
+                .until(() -> source.findings().stream()
+                        .filter(alarms::contains)
+                        .toList()
+                        .equals(List.of(Code.POSSIBLE_LOSS)));
         source.ask(admin -> admin.typed().possibleLosses()).stream()
                 .filter(loss -> loss.shard().equals(source.id()))
                 .forEach(loss ->

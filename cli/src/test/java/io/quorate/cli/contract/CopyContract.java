@@ -104,8 +104,10 @@ abstract class CopyContract {
     /** What an operator can declare for a shard of one node. {@code DeclaredProtectionTest} has voters, striped files and losses. */
     private enum Declared {
         READER("slot", Optional.empty(), shard -> shard.slot("reader").isPresent()),
-        ARCHIVE("archive", Optional.of(Code.ARCHIVE_STOPPED), shard -> shard.slot("archive")
-                .isPresent()),
+        ARCHIVE(
+                "archive",
+                Optional.of(Code.ARCHIVE_STOPPED),
+                shard -> shard.slot("archive").isPresent()),
         SCHEDULE(
                 "schedule",
                 Optional.of(Code.BACKUP_UNSCHEDULED),
@@ -170,12 +172,11 @@ abstract class CopyContract {
         Shard source = newSource();
         Copy copy = copyOf(source, Pace.PROMPT);
         for (Declared item : Declared.values()) {
-            String line =
-                    switch (item) {
-                        case READER -> "slots create %s reader";
-                        case ARCHIVE -> "archive start %s " + sites.newPlace();
-                        case SCHEDULE -> "backup schedule " + sites.newPlace();
-                    };
+            String line = switch (item) {
+                case READER -> "slots create %s reader";
+                case ARCHIVE -> "archive start %s " + sites.newPlace();
+                case SCHEDULE -> "backup schedule " + sites.newPlace();
+            };
             if (!item.isInPlace.test(source)) {
                 source.command(line).required();
             }

@@ -110,9 +110,10 @@ record Shard(LocalCluster site, String name) {
     boolean isTurnedAway(String slot) {
         long end = slot(slot).orElseThrow().confirmed();
         StandbyProgress progress = await().atMost(LocalCluster.TIMEOUT)
-                .until(() -> slot(slot).flatMap(SlotInfo::standby), now -> now.filter(
-                                it -> it.failures() > 0 || it.applied() >= end)
-                        .isPresent())
+                .until(
+                        () -> slot(slot).flatMap(SlotInfo::standby),
+                        now -> now.filter(it -> it.failures() > 0 || it.applied() >= end)
+                                .isPresent())
                 .orElseThrow();
         return progress.applied() < end;
     }

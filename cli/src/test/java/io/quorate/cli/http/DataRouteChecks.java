@@ -86,8 +86,9 @@ record DataRouteChecks(ApiCaller api) {
         api.post(shard + "/transactions?encoding=base64url", "{'writes':[{'key':'Yg','value':'AP8','ttlMillis':1}]}")
                 .expect(200);
         api.with("If-None-Match", "*").put(shard + "/keys/c?ttlMillis=1", "").expect(200);
-        Awaitility.await().untilAsserted(() -> List.of("a", "b", "c")
-                .forEach(key -> api.get(shard + "/keys/" + key).expect(404)));
+        Awaitility.await()
+                .untilAsserted(() -> List.of("a", "b", "c")
+                        .forEach(key -> api.get(shard + "/keys/" + key).expect(404)));
         api.get(shard + "/keys/long").expect(200, "stays");
         api.get(shard + "/items").expect(409, "WRONG_ENGINE");
     }
@@ -115,8 +116,9 @@ record DataRouteChecks(ApiCaller api) {
 
     private void siblings(String shard) {
         String stale = api.get(shard + "/items/v").at("/context");
-        List.of("left", "right").forEach(value -> api.put(shard + "/keys/v?context=" + stale, value)
-                .expect(200));
+        List.of("left", "right")
+                .forEach(value ->
+                        api.put(shard + "/keys/v?context=" + stale, value).expect(200));
         ApiCaller.Exchange conflicts = api.get(shard + "/items?conflicts=true");
         assertThat(conflicts.json().findValuesAsText("value")).containsExactly("right", "left");
         api.put(shard + "/keys/v?context=" + conflicts.at("/items/0/context"), "merged")

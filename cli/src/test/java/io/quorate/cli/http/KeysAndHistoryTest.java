@@ -92,11 +92,13 @@ class KeysAndHistoryTest {
 
             KvClient low = KvClient.of(client.shard(new ShardId("s-a"))).withConcern(WriteConcern.ONE);
             assertThatThrownBy(() -> low.put(foreign, foreign))
-                    .isInstanceOfSatisfying(KvWriteException.class, e -> assertThat(((Rejected) e.outcome()).owner())
-                            .contains(new ShardId("s-b")));
+                    .isInstanceOfSatisfying(
+                            KvWriteException.class,
+                            e -> assertThat(((Rejected) e.outcome()).owner()).contains(new ShardId("s-b")));
             assertThatThrownBy(() -> low.get(foreign))
-                    .isInstanceOfSatisfying(ReadUnavailableException.class, e -> assertThat(e.owner())
-                            .contains(new ShardId("s-b")));
+                    .isInstanceOfSatisfying(
+                            ReadUnavailableException.class,
+                            e -> assertThat(e.owner()).contains(new ShardId("s-b")));
         }
         for (ApiCaller.Exchange refused : List.of(
                 api.put("shards/s-a/keys/z1", "new"),

@@ -19,9 +19,10 @@ final class NodeOperationChecks {
 
         String repair =
                 api.post("repair", "{'shard':'meta','node':'n1'}").expect(202).at("/id");
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(api.get("operations/" + repair)
-                        .expect(200, "nothing needs a repair")
-                        .at("/result/report/complete"))
-                .isEqualTo("true"));
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(api.get("operations/" + repair)
+                                .expect(200, "nothing needs a repair")
+                                .at("/result/report/complete"))
+                        .isEqualTo("true"));
     }
 }

@@ -137,9 +137,11 @@ class OneCallerTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        nodes = LocalCluster.servers(directory, node -> node.application(Rows::new)
-                        .application(() -> new Own("own"))
-                        .application(() -> new Own("viewed")))
+        nodes = LocalCluster.servers(
+                        directory,
+                        node -> node.application(Rows::new)
+                                .application(() -> new Own("own"))
+                                .application(() -> new Own("viewed")))
                 .withHttp()
                 .init(1);
     }

@@ -120,9 +120,10 @@ final class OpenApiDocument {
         if (value.isArray()) {
             value.forEach(item -> validate(where + "[]", schema.get("items"), item));
         }
-        schema.path("required").forEach(field -> assertThat(value.has(field.asText()))
-                .as("%s has %s", where, field)
-                .isTrue());
+        schema.path("required")
+                .forEach(field -> assertThat(value.has(field.asText()))
+                        .as("%s has %s", where, field)
+                        .isTrue());
         if (schema.has("properties")) {
             for (Map.Entry<String, JsonNode> field : value.properties()) {
                 String name = where + "." + field.getKey();

@@ -73,17 +73,19 @@ class RoutedApplicationTest {
 
     @BeforeAll
     static void start() throws IOException {
-        nodes = LocalCluster.servers(directory, node -> node.application(Renames::new)
-                .application(Renames.Own::new)
-                .bootstrap(List.of(nodes.address(1)))
-                .initialShard("rows", "rows")
-                .initialShard("own", "own", Consensus.of("paxos"))
-                .initialShard("low", "kv")
-                .initialShard("high", "kv")
-                .initialRoute("rrows", new KeyRanges(List.of(range("", "", "rows"))))
-                .initialRoute("rown", new KeyRanges(List.of(range("", "", "own"))))
-                .initialRoute("two", new KeyRanges(List.of(range("", "m", "low"), range("m", "", "high"))))
-                .initialRoute("ring", new HashRing(Collections.nCopies(3, new ShardId("low")))));
+        nodes = LocalCluster.servers(
+                directory,
+                node -> node.application(Renames::new)
+                        .application(Renames.Own::new)
+                        .bootstrap(List.of(nodes.address(1)))
+                        .initialShard("rows", "rows")
+                        .initialShard("own", "own", Consensus.of("paxos"))
+                        .initialShard("low", "kv")
+                        .initialShard("high", "kv")
+                        .initialRoute("rrows", new KeyRanges(List.of(range("", "", "rows"))))
+                        .initialRoute("rown", new KeyRanges(List.of(range("", "", "own"))))
+                        .initialRoute("two", new KeyRanges(List.of(range("", "m", "low"), range("m", "", "high"))))
+                        .initialRoute("ring", new HashRing(Collections.nCopies(3, new ShardId("low")))));
         nodes.startAll(1);
         nodes.node("n1").awaitFormed(TIMEOUT);
         client = nodes.client();

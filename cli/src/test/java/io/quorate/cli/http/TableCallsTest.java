@@ -71,8 +71,9 @@ class TableCallsTest {
 
     private static String create(String shard) {
         nodes.run("shards create " + shard + " --application wallets --nodes n1");
-        await().atMost(TIMEOUT).untilAsserted(() -> api.get("shards/" + shard + "/openapi.json")
-                .expect(200));
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> api.get("shards/" + shard + "/openapi.json").expect(200));
         return "shards/" + shard + "/";
     }
 

@@ -154,10 +154,12 @@ class ValidateAndTrimTest {
 
         assertThat(nodes.printed(0, "shards split " + whole + " --at m --yes --archive " + archives.resolve("halves")))
                 .doesNotContain("shards trim");
-        await("the split has ended the archive").atMost(LocalCluster.TIMEOUT).until(() -> CommandRun.of(
-                        "archive", "list", archives.resolve("archive").toString())
-                .out()
-                .contains("ended in order"));
+        await("the split has ended the archive")
+                .atMost(LocalCluster.TIMEOUT)
+                .until(() -> CommandRun.of(
+                                "archive", "list", archives.resolve("archive").toString())
+                        .out()
+                        .contains("ended in order"));
         nodes.run("restore " + copy + " --archive " + archives.resolve("archive") + " --nodes n1");
         expire(low, "b");
         expire(high, "y");

@@ -128,9 +128,11 @@ public final class Wallets extends TableApplication {
             })
             .timer(Expire.class, (it, state) -> state.delete(WALLETS, new Key(it.owner())))
             .query(Balance.class, (it, state) -> state.get(WALLETS, new Key(it.owner())))
-            .query(Echo.class, (it, state) -> Optional.of(it.sample())
-                    .filter(any -> !it.owner().equals("bug"))
-                    .orElseThrow())
+            .query(
+                    Echo.class,
+                    (it, state) -> Optional.of(it.sample())
+                            .filter(any -> !it.owner().equals("bug"))
+                            .orElseThrow())
             .queryAll(
                     Total.class,
                     (it, state) -> state.list(WALLETS.all()).stream()

@@ -97,8 +97,9 @@ class ClosedNodeThreadsTest {
                     "http-io",
                     "forgotten-timer",
                     "forgotten-task")) {
-                await(name).atMost(TIMEOUT).until(() -> startedSince(before).stream()
-                        .anyMatch(it -> it.startsWith(name)));
+                await(name)
+                        .atMost(TIMEOUT)
+                        .until(() -> startedSince(before).stream().anyMatch(it -> it.startsWith(name)));
             }
         }
         assertThat(forgetful.ended.getCount())

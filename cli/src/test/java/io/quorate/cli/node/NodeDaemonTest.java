@@ -181,8 +181,9 @@ class NodeDaemonTest {
             }
             assertThatThrownBy(() -> NodeDaemon.start(config, APPLICATIONS))
                     .hasMessageContaining("cannot listen at " + config.listen())
-                    .isInstanceOfSatisfying(PortInUseException.class, e -> assertThat(e.setting())
-                            .isEqualTo("listen"))
+                    .isInstanceOfSatisfying(
+                            PortInUseException.class,
+                            e -> assertThat(e.setting()).isEqualTo("listen"))
                     .hasMessageContaining("lsof -nP -iTCP:" + config.listen().port());
         }
         NodeDaemon.start(config, APPLICATIONS).close();

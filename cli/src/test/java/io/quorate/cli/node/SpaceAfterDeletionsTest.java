@@ -65,8 +65,9 @@ class SpaceAfterDeletionsTest {
         try (Stream<Path> files = Files.walk(directory)) {
             return files
                     .filter(file -> file.toString().matches(".*\\.(blob|sst)"))
-                    .collect(Collectors.groupingBy(Path::getParent, Collectors.summingLong(file -> file.toFile()
-                            .length())))
+                    .collect(Collectors.groupingBy(
+                            Path::getParent,
+                            Collectors.summingLong(file -> file.toFile().length())))
                     .values()
                     .stream()
                     .reduce(0L, Math::max);

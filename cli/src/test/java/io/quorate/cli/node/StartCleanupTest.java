@@ -83,8 +83,9 @@ class StartCleanupTest {
         assertThatThrownBy(QuorateServer.builder(node).http("127.0.0.1:" + ports.get(1))::start)
                 .hasRootCause(planted)
                 .hasNoSuppressedExceptions();
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(ClosedNodeThreadsTest.startedSince(before))
-                .isEmpty());
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(ClosedNodeThreadsTest.startedSince(before)).isEmpty());
 
         instancesLeft.set(Integer.MAX_VALUE);
         QuorateServer.builder(node).http("127.0.0.1:" + ports.get(1)).start().close();

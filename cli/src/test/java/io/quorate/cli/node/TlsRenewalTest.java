@@ -184,8 +184,10 @@ class TlsRenewalTest {
         try (NodeDaemon node = start("n1")) {
             install(TestCertificates.issue(authority, "brief", List.of("-startdate", "-1d+20S", "-validity", "1")));
             for (String words : List.of("'CN=brief' expires at", "'CN=brief' expired at")) {
-                await(words).atMost(PATIENCE).until(() -> log.list.stream()
-                        .anyMatch(event -> event.getFormattedMessage().contains(words)));
+                await(words)
+                        .atMost(PATIENCE)
+                        .until(() -> log.list.stream()
+                                .anyMatch(event -> event.getFormattedMessage().contains(words)));
             }
             try (ClusterAdmin admin = admin(node, authority)) {
                 assertThatThrownBy(() -> admin.init(1)).hasMessageContaining("the node's certificate has expired");

@@ -188,9 +188,10 @@ class ProcessClusterTest {
             long grandchild = grandchildOf(parent);
             assertThat(parent.onExit().get(1, TimeUnit.MINUTES)).isZero();
 
-            await().atMost(PATIENCE).until(() -> ProcessHandle.of(grandchild)
-                    .filter(ProcessHandle::isAlive)
-                    .isEmpty());
+            await().atMost(PATIENCE)
+                    .until(() -> ProcessHandle.of(grandchild)
+                            .filter(ProcessHandle::isAlive)
+                            .isEmpty());
             assertThat(temp.resolve("nested")).doesNotExist();
         }
     }
@@ -203,9 +204,10 @@ class ProcessClusterTest {
 
             parent.kill();
 
-            await().atMost(PATIENCE).until(() -> ProcessHandle.of(grandchild)
-                    .filter(ProcessHandle::isAlive)
-                    .isEmpty());
+            await().atMost(PATIENCE)
+                    .until(() -> ProcessHandle.of(grandchild)
+                            .filter(ProcessHandle::isAlive)
+                            .isEmpty());
         }
     }
 

@@ -25,7 +25,8 @@ public final class OrderService {
         ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(2);
         scheduler.execute(() -> {}); // Its thread keeps the process alive.
         node.listenToRoute(
-                "orders", shard -> TableClient.of(Orders.SCHEMA, node.client().shard(shard))
+                "orders",
+                shard -> TableClient.of(Orders.SCHEMA, node.client().shard(shard))
                         .relayOnLeader(Orders.PAYMENTS, System.out::println, scheduler));
     }
 }

@@ -91,8 +91,9 @@ final class NodeRules {
     }
 
     private boolean answersOthers(ObservedNode node) {
-        return answering.stream().flatMap(other -> other.vitals().stream()).anyMatch(vitals -> vitals.hears()
-                .contains(node.peer()));
+        return answering.stream()
+                .flatMap(other -> other.vitals().stream())
+                .anyMatch(vitals -> vitals.hears().contains(node.peer()));
     }
 
     private Symptom ofAnswering(ObservedNode node, Vitals vitals) {

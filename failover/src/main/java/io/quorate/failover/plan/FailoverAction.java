@@ -103,22 +103,20 @@ public record FailoverAction(
     /** Returns the subject and the change in words. */
     public String summary() {
         String to = target.map(member -> member.id().node().value()).orElse("");
-        String change =
-                switch (kind) {
-                    case MOVE_LEADER -> "move the leader from " + peer.node() + " to " + to;
-                    case REPLACE ->
-                        to.equals(peer.node().value()) ? "refill " + to : "replace " + peer.node() + " by " + to;
-                    case FILL_VACANCY ->
-                        "add " + to
-                                + (to.equals(peer.node().value())
-                                        ? " as the missing voter"
-                                        : " in the place that " + peer.node() + " left");
-                    case WITHDRAW -> "end the replacement of " + peer.node() + " by " + to;
-                    case DELETE_REPLICA -> "delete the stale replica on " + peer.node();
-                    case REBUILD_STRIPES -> "start to rebuild any chunks that it holds";
-                    case RESTORE_CHUNK_USE -> "give it chunks again";
-                    case REMOVE_NODE -> "remove it from the cluster";
-                };
+        String change = switch (kind) {
+            case MOVE_LEADER -> "move the leader from " + peer.node() + " to " + to;
+            case REPLACE -> to.equals(peer.node().value()) ? "refill " + to : "replace " + peer.node() + " by " + to;
+            case FILL_VACANCY ->
+                "add " + to
+                        + (to.equals(peer.node().value())
+                                ? " as the missing voter"
+                                : " in the place that " + peer.node() + " left");
+            case WITHDRAW -> "end the replacement of " + peer.node() + " by " + to;
+            case DELETE_REPLICA -> "delete the stale replica on " + peer.node();
+            case REBUILD_STRIPES -> "start to rebuild any chunks that it holds";
+            case RESTORE_CHUNK_USE -> "give it chunks again";
+            case REMOVE_NODE -> "remove it from the cluster";
+        };
         return subject() + ": " + change;
     }
 }

@@ -68,9 +68,9 @@ final class ReplicaSpread {
                 MIN_UNIT_BYTES,
                 shards.stream().mapToLong(Shard::sizeBytes).average().orElse(0));
         for (Shard shard : shards) {
-            shard.members.forEach(
-                    (node, role) -> loads.computeIfAbsent(node, unlisted -> new Load(new Node(node, "", false, 0)))
-                            .add(shard, role.holdsData() ? 1 : 0));
+            shard.members.forEach((node, role) -> loads.computeIfAbsent(
+                            node, unlisted -> new Load(new Node(node, "", false, 0)))
+                    .add(shard, role.holdsData() ? 1 : 0));
             options.put(shard.id, shard.movable ? optionsOf(shard) : List.of());
         }
     }

@@ -116,9 +116,12 @@ final class KeyRecord {
     Change changeBy(Effect effect, Dot dot, VersionVector seen, DataType type) {
         Predicate<Dot> observed = observedBy(effect.command(), pastOf(dot, seen));
         List<Cell> removed = new ArrayList<>();
-        visitAffected(effect.command(), observed, range -> range.cells().stream()
-                .filter(cell -> removes(effect.command(), cell) && observed.test(cell.dot()))
-                .forEach(removed::add));
+        visitAffected(
+                effect.command(),
+                observed,
+                range -> range.cells().stream()
+                        .filter(cell -> removes(effect.command(), cell) && observed.test(cell.dot()))
+                        .forEach(removed::add));
         List<Cell> added = addedBy(effect.command(), dot, effect.stamp());
         return new Change(
                 added.size()

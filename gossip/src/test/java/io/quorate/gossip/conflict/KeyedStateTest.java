@@ -131,8 +131,9 @@ class KeyedStateTest {
         restored.write(put("late"));
         a.exchange(restored);
         assertThat(restored.values(KEY)).isEmpty();
-        assertThat(Stream.of(Rows.COLLECTED, Rows.of(Rows.LATE, KEY)).map(row -> HexFormat.of()
-                        .formatHex(a.store.get(row).orElseThrow().toArray())))
+        assertThat(Stream.of(Rows.COLLECTED, Rows.of(Rows.LATE, KEY))
+                        .map(row -> HexFormat.of()
+                                .formatHex(a.store.get(row).orElseThrow().toArray())))
                 .containsExactly(
                         "01018bcfe56800000002046e3100000000000000010002",
                         "01046e3300000000000000030002018bcfe56800000002046e3100000000000000010002");

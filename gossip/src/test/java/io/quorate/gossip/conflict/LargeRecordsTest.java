@@ -125,12 +125,13 @@ class LargeRecordsTest {
         single.pull(one);
 
         assertThat(one.rows()).isEqualTo(single.rows());
-        one.get(KEY).ifPresent(state -> assertThat(List.<Object>of(
-                        state.values().stream().map(Sibling::value).toList(),
-                        state.counter(),
-                        state.set(),
-                        state.map()))
-                .isEqualTo(new HistoryModel(one.log, KEY, lastWriterWins).contents()));
+        one.get(KEY)
+                .ifPresent(state -> assertThat(List.<Object>of(
+                                state.values().stream().map(Sibling::value).toList(),
+                                state.counter(),
+                                state.set(),
+                                state.map()))
+                        .isEqualTo(new HistoryModel(one.log, KEY, lastWriterWins).contents()));
     }
 
     private static MergeCommand command(RandomGenerator random) {

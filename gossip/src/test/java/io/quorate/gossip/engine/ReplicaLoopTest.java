@@ -187,8 +187,9 @@ class ReplicaLoopTest {
 
             assertThatThrownBy(loop.awaitApplied(token, Duration.ZERO)::join)
                     .cause()
-                    .isInstanceOfSatisfying(ReadUnavailableException.class, refusal -> assertThat(refusal.reason())
-                            .isEqualTo(RejectReason.OTHER_HISTORY));
+                    .isInstanceOfSatisfying(
+                            ReadUnavailableException.class,
+                            refusal -> assertThat(refusal.reason()).isEqualTo(RejectReason.OTHER_HISTORY));
             assertRejected(putWith(token), RejectReason.INVALID, "another shard");
         }
     }
@@ -327,10 +328,11 @@ class ReplicaLoopTest {
         close();
         start();
 
-        Awaitility.await().untilAsserted(() -> assertThatThrownBy(() -> loop.reportSuspectKeys(cause -> {
-                    throw new IllegalStateException(cause);
-                }))
-                .hasMessageContaining("a deleted key may have returned"));
+        Awaitility.await()
+                .untilAsserted(() -> assertThatThrownBy(() -> loop.reportSuspectKeys(cause -> {
+                            throw new IllegalStateException(cause);
+                        }))
+                        .hasMessageContaining("a deleted key may have returned"));
         assertTakesAWrite();
         List<String> causes = new ArrayList<>();
         loop.reportSuspectKeys(causes::add);
@@ -423,9 +425,10 @@ class ReplicaLoopTest {
                 .map(command -> new CompletableFuture<AppendOutcome>())
                 .toList();
         loop.write(new ClientWrites.Request(
-                commands, WriteConcern.ONE, System.nanoTime() + LONG.toNanos(), (position, outcome) -> outcomes.get(
-                                position)
-                        .complete(outcome)));
+                commands,
+                WriteConcern.ONE,
+                System.nanoTime() + LONG.toNanos(),
+                (position, outcome) -> outcomes.get(position).complete(outcome)));
         return outcomes.stream()
                 .map(outcome -> ((Committed) outcome.join()).lsn().value())
                 .toList();

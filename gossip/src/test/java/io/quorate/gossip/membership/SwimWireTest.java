@@ -67,8 +67,9 @@ class SwimWireTest {
 
     private static void assertRefused(MessageSeal seal, Bytes message, MembershipCounter reason) {
         assertThatThrownBy(() -> seal.open(message))
-                .isInstanceOfSatisfying(RefusedMessageException.class, e -> assertThat(e.reason())
-                        .isEqualTo(reason));
+                .isInstanceOfSatisfying(
+                        RefusedMessageException.class,
+                        e -> assertThat(e.reason()).isEqualTo(reason));
     }
 
     @ParameterizedTest

@@ -208,9 +208,12 @@ final class PaxosGroup implements ConsensusGroup {
     public Optional<Peer> leader() {
         Optional<View> view = running.filter(open -> open.stopped().isEmpty()).map(ReplicaRunner::view);
         return view.flatMap(View::leader)
-                .flatMap(leader -> view.get().configuration().member(leader).or(() -> engine.network()
-                        .addressOf(leader)
-                        .map(address -> new Peer(leader, address, Role.VOTER))))
+                .flatMap(leader -> view.get()
+                        .configuration()
+                        .member(leader)
+                        .or(() -> engine.network()
+                                .addressOf(leader)
+                                .map(address -> new Peer(leader, address, Role.VOTER))))
                 .map(peer -> new Peer(
                         peer.id(), engine.node().transport().addressOf(peer.id(), peer.address()), peer.role()));
     }
@@ -274,8 +277,9 @@ final class PaxosGroup implements ConsensusGroup {
             return CompletableFuture.failedFuture(notServing());
         }
         CompletableFuture<Long> answer = new CompletableFuture<>();
-        open.run((replica, now) -> replica.read(now, open.requests().addRead(answer)), () -> open.requests()
-                .fail(answer, notServing()));
+        open.run(
+                (replica, now) -> replica.read(now, open.requests().addRead(answer)),
+                () -> open.requests().fail(answer, notServing()));
         return answer;
     }
 

@@ -229,8 +229,9 @@ class ElectionTest {
         group.run(TIMEOUT);
         candidate.replica.receive(group.now, group.node(2).id(), old);
 
-        assertThat(candidate.sent(Message.Prepare.class)).isNotEmpty().allMatch(prepare -> prepare.ballot()
-                .isAbove(used));
+        assertThat(candidate.sent(Message.Prepare.class))
+                .isNotEmpty()
+                .allMatch(prepare -> prepare.ballot().isAbove(used));
         assertThat(candidate.replica.view().status()).isEqualTo(View.Status.FOLLOWER);
     }
 

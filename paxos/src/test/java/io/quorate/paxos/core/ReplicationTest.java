@@ -27,11 +27,12 @@ class ReplicationTest {
     void threeReplicasDeliverTheSameEntriesInTheFirstEpoch() {
         group.commit("a", "b");
 
-        assertThat(group.nodes).allSatisfy(node -> assertThat(node.emitted(Action.Deliver.class))
-                .containsExactly(
-                        new Action.Deliver(1, 0, Bytes.EMPTY),
-                        new Action.Deliver(1, 1, Bytes.utf8("a")),
-                        new Action.Deliver(1, 2, Bytes.utf8("b"))));
+        assertThat(group.nodes)
+                .allSatisfy(node -> assertThat(node.emitted(Action.Deliver.class))
+                        .containsExactly(
+                                new Action.Deliver(1, 0, Bytes.EMPTY),
+                                new Action.Deliver(1, 1, Bytes.utf8("a")),
+                                new Action.Deliver(1, 2, Bytes.utf8("b"))));
     }
 
     @Test

@@ -195,8 +195,9 @@ final class ScriptedGroup {
     }
 
     void assertRunningNodesHave(String... values) {
-        nodes.stream().filter(node -> node.replica != null).forEach(node -> assertThat(node.values)
-                .as(node.id().toString())
-                .containsExactly(values));
+        nodes.stream()
+                .filter(node -> node.replica != null)
+                .forEach(
+                        node -> assertThat(node.values).as(node.id().toString()).containsExactly(values));
     }
 }

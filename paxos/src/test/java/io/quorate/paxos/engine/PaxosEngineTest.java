@@ -259,8 +259,9 @@ class PaxosEngineTest {
         assertThat(fourth.replica(SHARD).group.peers()).isEmpty();
         assertThatThrownBy(() -> change(members -> members.put(fourth.peer, Set.of(THREE.get(0)), TIMEOUT)))
                 .cause()
-                .isInstanceOfSatisfying(MembershipException.class, refusal -> assertThat(refusal.fate())
-                        .isEqualTo(Fate.MEMBERS_CHANGED));
+                .isInstanceOfSatisfying(
+                        MembershipException.class,
+                        refusal -> assertThat(refusal.fate()).isEqualTo(Fate.MEMBERS_CHANGED));
         change(members -> members.put(fourth.peer.withRole(Role.OBSERVER), Set.copyOf(THREE), TIMEOUT));
         change(members -> members.put(fourth.peer, TIMEOUT));
         await().until(() -> fourth.replica(SHARD).group.peers().contains(fourth.peer));

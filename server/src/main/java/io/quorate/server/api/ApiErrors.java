@@ -18,34 +18,28 @@ final class ApiErrors {
 
     /** @param changed whether a step of the workflow changed something, or may have */
     static HttpProblem of(AdminException failure, boolean changed) {
-        int status =
-                switch (failure.kind()) {
-                    case INVALID -> 400;
-                    case UNKNOWN_SHARD,
-                            UNKNOWN_PEER,
-                            UNKNOWN_NODE,
-                            UNKNOWN_LOSS,
-                            UNKNOWN_BACKUP,
-                            UNKNOWN_OPERATION_ID -> 404;
-                    case POSITION_GONE, SHARD_REPLACED -> 410;
-                    case FAILED, METADATA_DAMAGED, INTERNAL -> 500;
-                    case UNSUPPORTED, UNKNOWN_OPERATION -> 501;
-                    case WRONG_SETTINGS, PERMISSION_DENIED -> 502;
-                    case UNREACHABLE,
-                            NO_NODE,
-                            NO_ANSWER,
-                            NO_LEADER,
-                            NOT_LEADER,
-                            METADATA_UNAVAILABLE,
-                            BEHIND,
-                            CHANGING,
-                            REMOVING,
-                            NO_CLUSTER,
-                            NOT_INITIALIZED,
-                            INTERRUPTED -> changed ? 504 : 503;
-                    case INDETERMINATE -> 504;
-                    default -> 409;
-                };
+        int status = switch (failure.kind()) {
+            case INVALID -> 400;
+            case UNKNOWN_SHARD, UNKNOWN_PEER, UNKNOWN_NODE, UNKNOWN_LOSS, UNKNOWN_BACKUP, UNKNOWN_OPERATION_ID -> 404;
+            case POSITION_GONE, SHARD_REPLACED -> 410;
+            case FAILED, METADATA_DAMAGED, INTERNAL -> 500;
+            case UNSUPPORTED, UNKNOWN_OPERATION -> 501;
+            case WRONG_SETTINGS, PERMISSION_DENIED -> 502;
+            case UNREACHABLE,
+                    NO_NODE,
+                    NO_ANSWER,
+                    NO_LEADER,
+                    NOT_LEADER,
+                    METADATA_UNAVAILABLE,
+                    BEHIND,
+                    CHANGING,
+                    REMOVING,
+                    NO_CLUSTER,
+                    NOT_INITIALIZED,
+                    INTERRUPTED -> changed ? 504 : 503;
+            case INDETERMINATE -> 504;
+            default -> 409;
+        };
         return changed || status == 504
                 ? HttpProblem.indeterminate(
                         status,
@@ -104,17 +98,16 @@ final class ApiErrors {
     }
 
     static HttpProblem of(RejectReason reason, String message) {
-        int status =
-                switch (reason) {
-                    case INVALID -> 400;
-                    case UNKNOWN_SHARD -> 404;
-                    case OTHER_HISTORY -> 410;
-                    case TOO_LARGE -> 413;
-                    case IDEMPOTENCY_KEY_REUSED -> 422;
-                    case PERMISSION_DENIED -> 502;
-                    case DEADLINE, SESSION_EXPIRED -> 503;
-                    default -> reason.retryable() ? 503 : 409;
-                };
+        int status = switch (reason) {
+            case INVALID -> 400;
+            case UNKNOWN_SHARD -> 404;
+            case OTHER_HISTORY -> 410;
+            case TOO_LARGE -> 413;
+            case IDEMPOTENCY_KEY_REUSED -> 422;
+            case PERMISSION_DENIED -> 502;
+            case DEADLINE, SESSION_EXPIRED -> 503;
+            default -> reason.retryable() ? 503 : 409;
+        };
         return new HttpProblem(status, reason.name(), message);
     }
 }

@@ -144,8 +144,9 @@ final class BackupApi {
                 .orElseThrow(() -> HttpProblem.invalid("'" + NUMBER + "' is missing")));
         ApiInput.requireConfirmed(ApiInput.isConfirmed(call), "backup " + number + " will be deleted permanently");
         boolean force = call.text(FORCE).filter("true"::equals).isPresent();
-        return ApiJson.ok(Map.of("warnings", cluster.change(call, admin -> new ClusterPlaces(admin)
-                .delete(place, List.of(number), force))));
+        return ApiJson.ok(Map.of(
+                "warnings",
+                cluster.change(call, admin -> new ClusterPlaces(admin).delete(place, List.of(number), force))));
     }
 
     static HttpReply create(ClusterGateway cluster, HttpCall call) {
@@ -158,8 +159,10 @@ final class BackupApi {
         NewRestore request = ApiJson.read(call, NewRestore.class);
         String place = place(request.place());
         RestoreOptions options = HttpProblem.validated(request::options);
-        return OperationApi.accepted(cluster.change(call, admin -> OperationsAdmin.of(admin)
-                .startRestore(place, Optional.ofNullable(request.number()), options)));
+        return OperationApi.accepted(cluster.change(
+                call,
+                admin ->
+                        OperationsAdmin.of(admin).startRestore(place, Optional.ofNullable(request.number()), options)));
     }
 
     static HttpReply setSchedule(ClusterGateway cluster, HttpCall call) {

@@ -59,38 +59,43 @@ final class CallApi {
                 .filter(known -> known.isOf(shard))
                 .flatMap(known -> known.form().encode(call.body()))
                 .map(request -> send(request, shard, call));
-        return unlessDeclined(sent, () -> prepare(service(shard), call, kind)
-                .thenCompose(request -> learnAndSend(request, shard, call)));
+        return unlessDeclined(
+                sent,
+                () -> prepare(service(shard), call, kind).thenCompose(request -> learnAndSend(request, shard, call)));
     }
 
     private static CompletableFuture<HttpReply> atRoute(RoutedCall routed, HttpCall call, Kind kind) {
         checkHeaders(call, kind);
         Optional<CompletableFuture<HttpReply>> sent =
                 routed.cluster().forms().find(call, true, kind).flatMap(known -> sendByForm(known, routed, call));
-        return unlessDeclined(sent, () -> prepare(service(routed), call, kind)
-                .thenCompose(request -> request.kind() == Kind.QUERY_ALL
-                        ? askAll(request, routed, call)
-                        : routed.atAll(
-                                request.routingKeys(),
-                                shard -> learnAndSend(request, withKey(request, shard, call), call))));
+        return unlessDeclined(
+                sent,
+                () -> prepare(service(routed), call, kind)
+                        .thenCompose(request -> request.kind() == Kind.QUERY_ALL
+                                ? askAll(request, routed, call)
+                                : routed.atAll(
+                                        request.routingKeys(),
+                                        shard -> learnAndSend(request, withKey(request, shard, call), call))));
     }
 
     /** A constructor may still change the key, so the shard of the key as it was sent is no reason to refuse the call. */
     private static Optional<CompletableFuture<HttpReply>> sendByForm(
             CallForms.Known known, RoutedCall routed, HttpCall call) {
-        return known.form().encode(call.body()).flatMap(request -> routed.route()
-                .shardOf(request.routingKeys().get(0).toArray())
-                .filter(routed::mayReach)
-                .map(id -> routed.reach(id)
-                        .handle((shard, failure) -> failure == null && known.isOf(shard)
-                                ? send(request, withKey(request, shard, call), call)
-                                : CompletableFuture.<HttpReply>failedFuture(new CallForm.Declined()))
-                        .thenCompose(Function.identity())
-                        .whenComplete((reply, failure) -> {
-                            if (failure != null && isUnavailable(Completions.cause(failure))) {
-                                routed.cluster().forms().pause(call);
-                            }
-                        })));
+        return known.form()
+                .encode(call.body())
+                .flatMap(request -> routed.route()
+                        .shardOf(request.routingKeys().get(0).toArray())
+                        .filter(routed::mayReach)
+                        .map(id -> routed.reach(id)
+                                .handle((shard, failure) -> failure == null && known.isOf(shard)
+                                        ? send(request, withKey(request, shard, call), call)
+                                        : CompletableFuture.<HttpReply>failedFuture(new CallForm.Declined()))
+                                .thenCompose(Function.identity())
+                                .whenComplete((reply, failure) -> {
+                                    if (failure != null && isUnavailable(Completions.cause(failure))) {
+                                        routed.cluster().forms().pause(call);
+                                    }
+                                })));
     }
 
     private static boolean isUnavailable(Throwable failure) {

@@ -336,10 +336,16 @@ public final class ClusterApi implements NodeModule {
 
     private HttpRoute data(
             String method, String path, AccessRole role, Lane lane, Set<String> parameters, DataOperation operation) {
-        return HttpRoute.async(method, PREFIX + path, Optional.of(role), lane, parameters, call -> gatewayAsync(call)
-                .thenCompose(cluster -> cluster.target(call))
-                .thenCompose(shard -> decoding(call, () -> operation.answer(shard, call)))
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ApiErrors.translate(failure))));
+        return HttpRoute.async(
+                method,
+                PREFIX + path,
+                Optional.of(role),
+                lane,
+                parameters,
+                call -> gatewayAsync(call)
+                        .thenCompose(cluster -> cluster.target(call))
+                        .thenCompose(shard -> decoding(call, () -> operation.answer(shard, call)))
+                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ApiErrors.translate(failure))));
     }
 
     private CompletableFuture<ClusterGateway> gatewayAsync(HttpCall call) {

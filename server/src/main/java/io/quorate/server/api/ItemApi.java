@@ -55,8 +55,9 @@ final class ItemApi {
     private ItemApi() {}
 
     static CompletableFuture<KvItem> read(ShardTarget shard, HttpCall call) {
-        return reader(shard, call).readAsync(ByteEncoding.key(call, "key")).thenApply(reading -> reading.item()
-                .orElseThrow(() -> KeyApi.absent(shard)));
+        return reader(shard, call)
+                .readAsync(ByteEncoding.key(call, "key"))
+                .thenApply(reading -> reading.item().orElseThrow(() -> KeyApi.absent(shard)));
     }
 
     static CompletableFuture<HttpReply> get(ShardTarget shard, HttpCall call) {

@@ -36,8 +36,9 @@ record RouteScan<T>(Function<T, Bytes> keyOf, ToLongFunction<T> bytesOf) {
     static Map<ShardId, Bytes> shardsOf(Route route, KvQuery.Range range) {
         Map<ShardId, Bytes> shards = new LinkedHashMap<>();
         if (route instanceof KeyRanges ranges) {
-            boundaries(ranges, range).forEach(first -> ranges.shardOf(first.toArray())
-                    .ifPresent(shard -> shards.putIfAbsent(shard, first)));
+            boundaries(ranges, range)
+                    .forEach(first ->
+                            ranges.shardOf(first.toArray()).ifPresent(shard -> shards.putIfAbsent(shard, first)));
         } else {
             route.shards().forEach(shard -> shards.put(shard, range.from()));
         }

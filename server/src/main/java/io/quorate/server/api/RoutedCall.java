@@ -112,9 +112,12 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
             BiFunction<ShardTarget, KvQuery.Range, CompletableFuture<RouteScan.Page<T>>> reader) {
         RouteScan.shardsOf(route, range).keySet().forEach(this::authorize);
         return confirmed(range, eventual)
-                .thenCompose(current -> scan.page(route, range, (id, part) -> reach(id)
-                        .thenCompose(shard -> reader.apply(shard, part))
-                        .thenApplyAsync(Function.identity(), call.executor())));
+                .thenCompose(current -> scan.page(
+                        route,
+                        range,
+                        (id, part) -> reach(id)
+                                .thenCompose(shard -> reader.apply(shard, part))
+                                .thenApplyAsync(Function.identity(), call.executor())));
     }
 
     /** Returns the shards on which the caller has its role, for a question that any of them can answer. Those on this node come first. */

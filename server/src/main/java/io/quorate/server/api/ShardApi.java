@@ -139,8 +139,9 @@ final class ShardApi {
                 : command(call, request.paused() ? Operation.PAUSE : Operation.RESUME, 0);
         if (!call.caller().has(LogOps.CHANGE_SLOT.role())) {
             // A slot that does not exist yet may be a standby's when the change arrives.
-            call.require(LogOps.SlotChange.of(ApiInput.shard(call), command).role(name -> slots(cluster, call)
-                    .noneMatch(slot -> slot.name().equals(name) && slot.target() == null)));
+            call.require(LogOps.SlotChange.of(ApiInput.shard(call), command)
+                    .role(name ->
+                            slots(cluster, call).noneMatch(slot -> slot.name().equals(name) && slot.target() == null)));
         }
         return ApiJson.ok(apply(cluster, call, command));
     }

@@ -94,8 +94,9 @@ final class WatchApi {
 
     private CompletableFuture<HttpReply> readShard(UnaryOperator<ShardClient> watched) {
         call.require(AccessRole.READER);
-        return cluster.target(call).thenCompose(shard -> prepare(CallApi.service(shard))
-                .thenCompose(request -> event(request, ask(request, shard, watched))));
+        return cluster.target(call)
+                .thenCompose(shard -> prepare(CallApi.service(shard))
+                        .thenCompose(request -> event(request, ask(request, shard, watched))));
     }
 
     private CompletableFuture<HttpReply> readRoute(RoutedCall routed, UnaryOperator<ShardClient> watched) {
@@ -145,17 +146,18 @@ final class WatchApi {
     }
 
     private void send(HttpStream out, Bytes event) {
-        out.write(event).thenRun(() -> events.next()
-                .orTimeout(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS)
-                .handleAsync(this::checked, cluster.changes().senders())
-                .whenComplete((next, failure) -> {
-                    if (failure == null) {
-                        send(out, next);
-                    } else if (!out.closed().isDone()) {
-                        out.write(Bytes.utf8(EventText.end(ChangeStream.problem(failure))));
-                        out.close();
-                    }
-                }));
+        out.write(event)
+                .thenRun(() -> events.next()
+                        .orTimeout(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS)
+                        .handleAsync(this::checked, cluster.changes().senders())
+                        .whenComplete((next, failure) -> {
+                            if (failure == null) {
+                                send(out, next);
+                            } else if (!out.closed().isDone()) {
+                                out.write(Bytes.utf8(EventText.end(ChangeStream.problem(failure))));
+                                out.close();
+                            }
+                        }));
     }
 
     /** Nothing is sent to a caller that has lost its permission. */

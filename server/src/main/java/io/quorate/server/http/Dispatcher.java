@@ -304,21 +304,17 @@ final class Dispatcher {
         int status = response.getStatus();
         String detail =
                 Objects.toString(request.getAttribute(ErrorHandler.ERROR_MESSAGE), HttpStatus.getMessage(status));
-        HttpProblem problem =
-                switch (status) {
-                    case 414, 431 ->
-                        new HttpProblem(
-                                status,
-                                "TOO_LARGE",
-                                "the URL and the headers may have at most " + NodeHttpServer.MAX_HEADER_BYTES
-                                        + " bytes");
-                    case 500, 503 -> HttpProblem.indeterminate(500, "INTERNAL", detail);
-                    default ->
-                        new HttpProblem(
-                                status,
-                                "MALFORMED",
-                                detail + "; if a key is the cause, send it with encoding=base64url");
-                };
+        HttpProblem problem = switch (status) {
+            case 414, 431 ->
+                new HttpProblem(
+                        status,
+                        "TOO_LARGE",
+                        "the URL and the headers may have at most " + NodeHttpServer.MAX_HEADER_BYTES + " bytes");
+            case 500, 503 -> HttpProblem.indeterminate(500, "INTERNAL", detail);
+            default ->
+                new HttpProblem(
+                        status, "MALFORMED", detail + "; if a key is the cause, send it with encoding=base64url");
+        };
         Exchange exchange = new Exchange(request, response);
         send(exchange, problem(exchange, problem), true).whenComplete((sent, failure) -> complete(callback, failure));
         return true;

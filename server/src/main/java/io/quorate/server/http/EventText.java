@@ -37,13 +37,11 @@ public final class EventText {
      * recognized by accepting nothing but events. A shard that was being watched may be a standby only while a hand-over is tried.
      */
     static boolean mustStream(HttpProblem problem, Optional<String> accept, Optional<String> lastId) {
-        boolean temporary =
-                switch (problem.status()) {
-                    case 429, 500, 503, 504 -> true;
-                    case 409 ->
-                        problem.code().equals("CONFLICT") || problem.code().equals("STANDBY") && lastId.isPresent();
-                    default -> false;
-                };
+        boolean temporary = switch (problem.status()) {
+            case 429, 500, 503, 504 -> true;
+            case 409 -> problem.code().equals("CONFLICT") || problem.code().equals("STANDBY") && lastId.isPresent();
+            default -> false;
+        };
         return temporary && accept.filter("text/event-stream"::equalsIgnoreCase).isPresent();
     }
 

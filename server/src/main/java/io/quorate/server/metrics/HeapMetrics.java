@@ -14,7 +14,8 @@ public final class HeapMetrics {
     /** Registers the gauge. Of the heap's pools, only those for long-lived objects support a usage threshold. */
     public static void register(MetricRegistry registry) {
         registry.<Gauge<?>>register(
-                "quorate_heap_retained_ratio", () -> ManagementFactory.getMemoryPoolMXBeans().stream()
+                "quorate_heap_retained_ratio",
+                () -> ManagementFactory.getMemoryPoolMXBeans().stream()
                         .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
                         .mapToDouble(HeapMetrics::retained)
                         .max()

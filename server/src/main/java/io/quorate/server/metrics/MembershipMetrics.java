@@ -24,9 +24,11 @@ public final class MembershipMetrics {
 
     public void register() {
         for (MemberState state : MemberState.values()) {
-            gauge(MetricName.of("quorate_members").with("state", label(state)), view -> view.members().stream()
-                    .filter(each -> each.member().state() == state)
-                    .count());
+            gauge(
+                    MetricName.of("quorate_members").with("state", label(state)),
+                    view -> view.members().stream()
+                            .filter(each -> each.member().state() == state)
+                            .count());
         }
         gauge(MetricName.of("quorate_members_local_health"), MembershipView::localHealth);
         gauge(MetricName.of("quorate_members_coordinator"), view -> view.coordinates() ? 1 : 0);

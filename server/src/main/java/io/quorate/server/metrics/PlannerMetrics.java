@@ -19,12 +19,24 @@ public final class PlannerMetrics {
                 "quorate_failover_active", () -> planner.get().active());
         registry.<Gauge<?>>register(
                 "quorate_failover_running_actions", () -> planner.get().running());
-        registerEach(registry, "holds", "cause", FailoverHold.Cause.values(), () -> planner.get()
-                .holds());
-        registerEach(registry, "actions_total", "kind", FailoverAction.Kind.values(), () -> planner.get()
-                .done());
-        registerEach(registry, "failures_total", "kind", FailoverAction.Kind.values(), () -> planner.get()
-                .failed());
+        registerEach(
+                registry,
+                "holds",
+                "cause",
+                FailoverHold.Cause.values(),
+                () -> planner.get().holds());
+        registerEach(
+                registry,
+                "actions_total",
+                "kind",
+                FailoverAction.Kind.values(),
+                () -> planner.get().done());
+        registerEach(
+                registry,
+                "failures_total",
+                "kind",
+                FailoverAction.Kind.values(),
+                () -> planner.get().failed());
     }
 
     private static <E extends Enum<E>> void registerEach(

@@ -40,17 +40,25 @@ final class ShardCollector extends Collector {
         families.add(healthy);
         families.add(of(shards, "leader", "1 where this node leads.", s -> flag(s.leads())));
         families.add(of(shards, "epoch", "The Raft term or Paxos epoch; 0 for a gossip shard.", LogStatus::epoch));
-        families.add(of(shards, "applied_lsn", "Last LSN applied here.", s -> s.applied()
-                .value()));
+        families.add(of(
+                shards,
+                "applied_lsn",
+                "Last LSN applied here.",
+                s -> s.applied().value()));
         families.add(of(shards, "applied_index", "Consensus index applied here.", LogStatus::appliedIndex));
         families.add(
                 of(shards, "committed_index", "Consensus index known to be committed.", LogStatus::committedIndex));
         families.add(of(shards, "lag_entries", "Committed and not applied here yet.", ShardHealth::lag));
-        families.add(of(shards, "voters", "Peers with a vote.", s -> s.peers().stream()
-                .filter(peer -> peer.role().votes())
-                .count()));
-        families.add(of(shards, "replicas", "Members, with or without a vote.", s -> s.peers()
-                .size()));
+        families.add(of(
+                shards,
+                "voters",
+                "Peers with a vote.",
+                s -> s.peers().stream().filter(peer -> peer.role().votes()).count()));
+        families.add(of(
+                shards,
+                "replicas",
+                "Members, with or without a vote.",
+                s -> s.peers().size()));
         return families;
     }
 

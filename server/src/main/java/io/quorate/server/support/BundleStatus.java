@@ -75,9 +75,10 @@ final class BundleStatus {
                 node.outOfService().isEmpty(),
                 node.unopened().keySet(),
                 node.damaged().keySet()));
-        node.health().ifPresent(monitor -> Stream.concat(monitor.nodes().stream(), monitor.replicas().stream())
-                .forEach(seen -> lines.add(
-                        new HealthLine(seen.node(), seen.shard(), seen.state(), seen.cause(), seen.forMillis()))));
+        node.health()
+                .ifPresent(monitor -> Stream.concat(monitor.nodes().stream(), monitor.replicas().stream())
+                        .forEach(seen -> lines.add(new HealthLine(
+                                seen.node(), seen.shard(), seen.state(), seen.cause(), seen.forMillis()))));
         node.shards().forEach(replica -> lines.add(line(replica)));
         return json(lines);
     }

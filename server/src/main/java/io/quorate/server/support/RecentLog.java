@@ -67,8 +67,8 @@ public final class RecentLog {
             Optional<Throwable> failure) {
         Optional<LogTemplate> template = LogTemplate.of(logger, format);
         List<Argument> kept = new ArrayList<>();
-        template.ifPresent(
-                known -> arguments.forEach(value -> kept.add(argument(value, kept.size() < known.identities()))));
+        template.ifPresent(known ->
+                arguments.forEach(value -> kept.add(argument(value, kept.size() < known.identities()))));
         String source = template.isPresent() || isClassName(logger) ? logger : OMITTED;
         String heading = time + " " + level.name() + " " + source + " - ";
         String trace = failure.map(RecentLog::trace).orElse("");
@@ -112,8 +112,9 @@ public final class RecentLog {
         for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
             text.append(depth == 0 ? "\n  " : "\n  caused by ")
                     .append(cause.getClass().getName());
-            Stream.of(cause.getStackTrace()).limit(MAX_FRAMES).forEach(frame -> text.append("\n    at ")
-                    .append(frame));
+            Stream.of(cause.getStackTrace())
+                    .limit(MAX_FRAMES)
+                    .forEach(frame -> text.append("\n    at ").append(frame));
             cause = cause.getCause();
         }
         return text.toString();

@@ -43,8 +43,12 @@ class AsyncRequestsTest {
                 List.of(
                         HttpRoute.async("PUT", "/{shard}/key", Optional.empty(), Lane.KEYS, Set.of(), this::echo),
                         new HttpRoute(
-                                "GET", "/{shard}/slots", Optional.empty(), Lane.STATUS, Set.of(), call -> echo(call)
-                                        .join()),
+                                "GET",
+                                "/{shard}/slots",
+                                Optional.empty(),
+                                Lane.STATUS,
+                                Set.of(),
+                                call -> echo(call).join()),
                         new HttpRoute(
                                 "GET",
                                 "/stream",
@@ -94,10 +98,12 @@ class AsyncRequestsTest {
     }
 
     private void awaitOpen(long requests) {
-        Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> metrics.getGauges()
-                .get("quorate_http_open_requests")
-                .getValue()
-                .equals(requests));
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> metrics.getGauges()
+                        .get("quorate_http_open_requests")
+                        .getValue()
+                        .equals(requests));
     }
 
     @Test

@@ -15,9 +15,11 @@ class TopologyPageTest {
     @Test
     void everyAssetIsServedUnchanged() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("src/main/resources/io/quorate/server/ui/assets"))) {
-            assertThat(files).isNotEmpty().allSatisfy(file -> assertThat(page.find(ASSETS + file.getFileName())
-                            .map(found -> found.content().utf8()))
-                    .contains(Files.readString(file)));
+            assertThat(files)
+                    .isNotEmpty()
+                    .allSatisfy(file -> assertThat(page.find(ASSETS + file.getFileName())
+                                    .map(found -> found.content().utf8()))
+                            .contains(Files.readString(file)));
         }
     }
 

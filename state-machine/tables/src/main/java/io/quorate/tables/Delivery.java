@@ -131,8 +131,9 @@ final class Delivery<E extends Record> {
     private int deliver(Shards.Answer read, Sweep sweep) {
         RawPage page = RawPage.CODEC.decode(read.value());
         Map<String, List<RawRow>> byKey = new LinkedHashMap<>();
-        page.rows().forEach(row -> byKey.computeIfAbsent(keyOf(row.key()), key -> new ArrayList<>())
-                .add(row));
+        page.rows()
+                .forEach(row -> byKey.computeIfAbsent(keyOf(row.key()), key -> new ArrayList<>())
+                        .add(row));
         byKey.keySet().removeIf(failedKeys::contains);
         List<Bytes> accepted = offer(byKey).stream().map(RawRow::key).toList();
         boolean deleted = accepted.isEmpty() || delete(read.shard(), accepted, sweep);

@@ -128,8 +128,12 @@ public sealed class Reads permits Writes {
         checkReadable(range);
         StoredTable<R> stored = layout.table(range.table);
         Span span = after.map(cursor -> Cursors.rest(range.span, cursor)).orElse(range.span);
-        RawPage raw = span.page(view, Cursors.checkedLimit(limit), (key, value) -> load(range, key, value)
-                .orElseThrow(() -> new MustHaltException("an entry of " + range.index.orElseThrow() + " has no row")));
+        RawPage raw = span.page(
+                view,
+                Cursors.checkedLimit(limit),
+                (key, value) -> load(range, key, value)
+                        .orElseThrow(() ->
+                                new MustHaltException("an entry of " + range.index.orElseThrow() + " has no row")));
         raw.rows().forEach(row -> noteRow(range, StoreKeys.join(span.prefix(), row.key())));
         return Page.of(
                 raw.rows().stream().map(row -> stored.decode(row.row())).toList(),

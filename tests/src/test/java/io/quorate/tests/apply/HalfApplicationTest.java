@@ -167,9 +167,9 @@ class HalfApplicationTest extends KvReplicas {
     void newRoutesKeepWhatTheOldRulesGaveAway() {
         Replica low = leases("a", "n", "z").half(AT_M, LOW);
 
-        low.commit(
-                new KeysCommand(Operation.ASSIGN, Optional.of(new OwnedKeys.Rule(LOW, List.of(ranges("p", LOW, HIGH)))))
-                        .record());
+        low.commit(new KeysCommand(
+                        Operation.ASSIGN, Optional.of(new OwnedKeys.Rule(LOW, List.of(ranges("p", LOW, HIGH)))))
+                .record());
         finish(low);
 
         assertThat(low.rows()).containsExactly("a", "n");

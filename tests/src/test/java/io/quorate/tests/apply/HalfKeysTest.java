@@ -57,8 +57,9 @@ class HalfKeysTest extends KvReplicas {
                     HIGH);
             assertThat(half.last()).isEqualTo(before);
             assertThatThrownBy(() -> half.get(foreign))
-                    .isInstanceOfSatisfying(ReadUnavailableException.class, e -> assertThat(e.owner())
-                            .contains(HIGH));
+                    .isInstanceOfSatisfying(
+                            ReadUnavailableException.class,
+                            e -> assertThat(e.owner()).contains(HIGH));
             assertThat(half.commit(put("l"))).isInstanceOf(Committed.class);
             assertThat(half.scan(KvQuery.prefix(Bytes.EMPTY))).containsExactly("a", "l");
         }

@@ -119,11 +119,12 @@ class LogChainTest {
         StateStore store = store();
         apply(open(store, true), "|a|bc");
 
-        assertThat(Stream.of("chain1", "chain1/older").map(key -> HexFormat.of()
-                        .formatHex(store.view(Keyspace.SYSTEM)
-                                .get(Bytes.utf8(key))
-                                .orElseThrow()
-                                .toArray())))
+        assertThat(Stream.of("chain1", "chain1/older")
+                        .map(key -> HexFormat.of()
+                                .formatHex(store.view(Keyspace.SYSTEM)
+                                        .get(Bytes.utf8(key))
+                                        .orElseThrow()
+                                        .toArray())))
                 .containsExactly(
                         "00000000000000000000000000000000010804069b70b1357469f1b608a47c8bd49f4e3e7391df8a36a5d1b257",
                         "020202898db1375147f5f102898db1375147f5f115a37077939e0f2a");

@@ -101,8 +101,9 @@ class OwnStateViewsTest {
         assertThat(build.calls).noneMatch(call -> call.startsWith("close"));
         blocked.close();
         assertThat(slow.get()).isEqualTo("1/0");
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(build.calls)
-                .endsWith("close view 0", "close view 1", "close", "close"));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () -> assertThat(build.calls).endsWith("close view 0", "close view 1", "close", "close"));
     }
 
     @ParameterizedTest

@@ -61,8 +61,9 @@ class StoredVersionStepsTest {
     }
 
     private Optional<String> row() {
-        return store.view(Keyspace.SYSTEM).get(Bytes.utf8("raises1")).map(row -> HexFormat.of()
-                .formatHex(row.toArray()));
+        return store.view(Keyspace.SYSTEM)
+                .get(Bytes.utf8("raises1"))
+                .map(row -> HexFormat.of().formatHex(row.toArray()));
     }
 
     private List<Integer> versionsUpTo(long last) {

@@ -456,8 +456,9 @@ class TimersAndFencesTest {
 
     private static void assertStale(Replica replica, FencingToken token) {
         assertThat(replica.commit(user(KvCommand.delete(KEY).encode()).fencedBy(token)))
-                .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
-                        .isEqualTo(RejectReason.STALE_EPOCH));
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.STALE_EPOCH));
         assertThat(replica.hasKey()).isTrue();
     }
 
@@ -484,8 +485,8 @@ class TimersAndFencesTest {
     }
 
     private static <T> T recordingReads(Class<T> type, Object target, List<String> reads) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     if (type == StateView.class) {
                         reads.add(method.getName());
                     }

@@ -63,18 +63,22 @@ final class AuditedLedger {
     /** Returns the ranges that lack an account or have a wrong sum. No transfer may be outstanding. */
     List<String> wrongRanges() throws InterruptedException {
         Queue<String> wrong = new ConcurrentLinkedQueue<>();
-        RequestWindow.run(range -> range < changes.length(), OUTSTANDING, range -> shard.query(
-                        Bytes.wrap(LedgerRules.sum(range * RANGE, RANGE)),
-                        ReadConsistency.LINEARIZABLE,
-                        ReadPreference.PRIMARY)
-                .thenAccept(answer -> {
-                    long accounts = answer.value().longAt(0);
-                    long sum = answer.value().longAt(Long.BYTES);
-                    long expected = RANGE * LedgerRules.OPENING_BALANCE + changes.get((int) range);
-                    if (accounts != RANGE || sum != expected) {
-                        wrong.add("range " + range + ": " + accounts + " accounts with " + sum + ", not " + expected);
-                    }
-                }));
+        RequestWindow.run(
+                range -> range < changes.length(),
+                OUTSTANDING,
+                range -> shard.query(
+                                Bytes.wrap(LedgerRules.sum(range * RANGE, RANGE)),
+                                ReadConsistency.LINEARIZABLE,
+                                ReadPreference.PRIMARY)
+                        .thenAccept(answer -> {
+                            long accounts = answer.value().longAt(0);
+                            long sum = answer.value().longAt(Long.BYTES);
+                            long expected = RANGE * LedgerRules.OPENING_BALANCE + changes.get((int) range);
+                            if (accounts != RANGE || sum != expected) {
+                                wrong.add("range " + range + ": " + accounts + " accounts with " + sum + ", not "
+                                        + expected);
+                            }
+                        }));
         return List.copyOf(wrong);
     }
 

@@ -223,10 +223,12 @@ final class ChaosCluster implements AutoCloseable {
     /** By node, LSN and digest of its state; empty where it does not answer. */
     private Map<String, String> digests(ShardId shard) {
         return admin.typed().digests(shard).entrySet().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue()
-                        .reply()
-                        .map(it -> it.lsn() + " " + it.sha256())
-                        .orElse("")));
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey,
+                        entry -> entry.getValue()
+                                .reply()
+                                .map(it -> it.lsn() + " " + it.sha256())
+                                .orElse("")));
     }
 
     @Override

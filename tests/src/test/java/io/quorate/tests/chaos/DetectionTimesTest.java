@@ -172,8 +172,9 @@ class DetectionTimesTest {
     }
 
     private void awaitAllHealthy() {
-        eventually().pollInterval(Duration.ofMillis(330)).untilAsserted(() -> nodes().map(this::view)
-                .forEach(view -> {
+        eventually()
+                .pollInterval(Duration.ofMillis(330))
+                .untilAsserted(() -> nodes().map(this::view).forEach(view -> {
                     assertThat(view.findValuesAsText("state"))
                             .as("%s", view)
                             .hasSize(ChaosCluster.NODES)

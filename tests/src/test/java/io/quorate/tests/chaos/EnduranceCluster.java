@@ -135,8 +135,10 @@ final class EnduranceCluster implements AutoCloseable {
         await("a healthy cluster")
                 .atMost(TIMEOUT)
                 .pollInterval(Duration.ofSeconds(3))
-                .failFast("a node has ended", () -> IntStream.rangeClosed(1, NODES)
-                        .anyMatch(node -> !nodes.process(node).isAlive()))
+                .failFast(
+                        "a node has ended",
+                        () -> IntStream.rangeClosed(1, NODES)
+                                .anyMatch(node -> !nodes.process(node).isAlive()))
                 .untilAsserted(() -> {
                     ClusterStatus status =
                             ClusterStatus.of(NodeModules.calls(admin).everybody());

@@ -219,9 +219,10 @@ class FailoverEnduranceTest {
     }
 
     private void awaitRemoved(NodeId node) {
-        eventually("the replacement of " + node).untilAsserted(() -> assertThat(registered())
-                .as(() -> FailoverAdmin.of(admin).status().toString())
-                .doesNotContain(node));
+        eventually("the replacement of " + node)
+                .untilAsserted(() -> assertThat(registered())
+                        .as(() -> FailoverAdmin.of(admin).status().toString())
+                        .doesNotContain(node));
     }
 
     private void supplyEmptyNodes() throws IOException, InterruptedException {

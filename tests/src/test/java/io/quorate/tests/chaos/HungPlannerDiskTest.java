@@ -62,12 +62,13 @@ class HungPlannerDiskTest {
                     "failover: hung disk until others lead: %d ms%n",
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
 
-            eventually().untilAsserted(() -> assertThat(failover.history(100)).anySatisfy(decision -> {
-                assertThat(decision.planner()).isEqualTo(N1);
-                assertThat(decision.outcome()).isEqualTo(Outcome.DONE);
-                assertThat(decision.action().subject()).isEqualTo("shard meta");
-                assertThat(decision.action().reason()).contains("an fsync does not return");
-            }));
+            eventually()
+                    .untilAsserted(() -> assertThat(failover.history(100)).anySatisfy(decision -> {
+                        assertThat(decision.planner()).isEqualTo(N1);
+                        assertThat(decision.outcome()).isEqualTo(Outcome.DONE);
+                        assertThat(decision.action().subject()).isEqualTo("shard meta");
+                        assertThat(decision.action().reason()).contains("an fsync does not return");
+                    }));
             Files.delete(marker);
             cluster.awaitEqualReplicas(ChaosCluster.KV);
         }

@@ -64,9 +64,10 @@ class LargeOwnStateTest {
             for (int round = 0; round < 5; round++) {
                 System.out.printf(
                         "the longest write during a save took %d ms%n",
-                        longestWriteMillis(shard, CompletableFuture.runAsync(() -> cluster.admin()
-                                .typed()
-                                .checkpoint(SHARD))));
+                        longestWriteMillis(
+                                shard,
+                                CompletableFuture.runAsync(
+                                        () -> cluster.admin().typed().checkpoint(SHARD))));
             }
 
             String added = cluster.nodes().address(2);

@@ -58,10 +58,11 @@ class LargeReplacementTest {
 
             long killed = System.nanoTime();
             nodes.kill(3);
-            await().atMost(TIMEOUT).until(() -> failover.history(100).stream()
-                    .map(FailoverDecision::action)
-                    .anyMatch(action -> action.addsMember()
-                            && action.shard().orElseThrow().id().equals(SHARD)));
+            await().atMost(TIMEOUT)
+                    .until(() -> failover.history(100).stream()
+                            .map(FailoverDecision::action)
+                            .anyMatch(action -> action.addsMember()
+                                    && action.shard().orElseThrow().id().equals(SHARD)));
             long decided = System.nanoTime();
             await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(500))

@@ -165,9 +165,10 @@ class RaidEnduranceTest {
         assertThat(rebuilt.left()).as("seed %s", seed).isEmpty();
         with(admin, store -> {
             var survey = store.survey();
-            assertThat(survey.objects().published()).as("seed %s", seed).allSatisfy(object -> assertThat(
-                            survey.count(object, Condition.HELD))
-                    .isEqualTo(object.seats().size()));
+            assertThat(survey.objects().published())
+                    .as("seed %s", seed)
+                    .allSatisfy(object -> assertThat(survey.count(object, Condition.HELD))
+                            .isEqualTo(object.seats().size()));
             assertThat(survey.objects().published())
                     .as("seed %s", seed)
                     .noneMatch(object -> refusedFiles.contains(object.name()));

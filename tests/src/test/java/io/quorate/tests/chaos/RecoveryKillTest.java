@@ -196,13 +196,14 @@ class RecoveryKillTest {
             for (String name : List.of("meta", "raft", "paxos", "gossip")) {
                 ShardId shard = new ShardId(name);
                 assertThat(admin.members(shard).roles()).as(name).hasToString("{n3=VOTER, n4=VOTER}");
-                Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                                admin.typed().digests(shard).values().stream()
+                Awaitility.await()
+                        .atMost(TIMEOUT)
+                        .untilAsserted(() -> assertThat(admin.typed().digests(shard).values().stream()
                                         .map(digest ->
                                                 digest.reply().orElseThrow().sha256())
                                         .distinct())
-                        .as(name)
-                        .hasSize(1));
+                                .as(name)
+                                .hasSize(1));
             }
             assertThat(admin.typed().nodes()).hasSize(2);
             assertThat(admin.typed().status()).flatMap(NodeStatus::setAside).isEmpty();

@@ -71,8 +71,9 @@ final class RegisterReads implements AutoCloseable {
     static Optional<String> value(CompletableFuture<QueryResult> read) throws Exception {
         try {
             QueryResult answer = read.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-            return ((KvResult.Found) KvResult.decode(answer.value())).entry().map(entry -> entry.value()
-                    .utf8());
+            return ((KvResult.Found) KvResult.decode(answer.value()))
+                    .entry()
+                    .map(entry -> entry.value().utf8());
         } catch (ExecutionException failure) {
             if (failure.getCause() instanceof ReadUnavailableException) {
                 return Optional.empty();

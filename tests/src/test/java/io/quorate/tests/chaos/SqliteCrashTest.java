@@ -100,8 +100,9 @@ class SqliteCrashTest {
             loads.values().forEach(LogClient::start);
             Runnable count = () -> loads.forEach((shard, load) ->
                     acknowledged.get(shard).addAll(load.answers().acknowledged().keySet()));
-            await().atMost(PATIENCE).until(() -> loads.values().stream()
-                    .allMatch(load -> load.answers().acknowledged().size() >= 1000));
+            await().atMost(PATIENCE)
+                    .until(() -> loads.values().stream()
+                            .allMatch(load -> load.answers().acknowledged().size() >= 1000));
             count.run();
             fault.run();
             for (LogClient load : loads.values()) {

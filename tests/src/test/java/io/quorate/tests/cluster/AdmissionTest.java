@@ -72,8 +72,10 @@ class AdmissionTest {
     }
 
     private static void assertRejected(AppendOutcome outcome, RejectReason reason) {
-        assertThat(outcome).isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
-                .isEqualTo(reason));
+        assertThat(outcome)
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(reason));
     }
 
     @Test
@@ -149,11 +151,13 @@ class AdmissionTest {
             List<CompletableFuture<AppendOutcome>> handed =
                     List.of(append(leader, "hold", TIMEOUT), append(leader, "behind it", TIMEOUT));
             CompletableFuture<AppendOutcome> queued = append(leader, "queued", TIMEOUT);
-            Awaitility.await("two in consensus").atMost(TIMEOUT).until(() -> leader.metrics()
-                    .getGauges()
-                    .get("quorate.batcher.in_flight;shard=s1")
-                    .getValue()
-                    .equals(2));
+            Awaitility.await("two in consensus")
+                    .atMost(TIMEOUT)
+                    .until(() -> leader.metrics()
+                            .getGauges()
+                            .get("quorate.batcher.in_flight;shard=s1")
+                            .getValue()
+                            .equals(2));
 
             CompletableFuture<Void> stopped = CompletableFuture.runAsync(() -> cluster.stop(node));
             assertRejected(answer(queued), RejectReason.UNAVAILABLE);
@@ -189,8 +193,9 @@ class AdmissionTest {
             assertThat(leader.status().leads())
                     .as("it was the deadline that answered, not the end of its leadership")
                     .isTrue();
-            Awaitility.await("it notices that it leads nobody").atMost(TIMEOUT).until(() -> !leader.status()
-                    .leads());
+            Awaitility.await("it notices that it leads nobody")
+                    .atMost(TIMEOUT)
+                    .until(() -> !leader.status().leads());
             assertRejected(answer(append(leader, "to nobody", SHORT)), RejectReason.NOT_LEADER);
             assertThat(answer(leader.readBarrier(ReadConsistency.EVENTUAL, SHORT))
                             .value())

@@ -65,12 +65,14 @@ class ArchiverTest {
         Map<Lsn, String> entries = new TreeMap<>();
         for (ArchivePiece piece : archive.manifest().pieces()) {
             if (piece.kind() == Kind.LOG) {
-                archive.read(piece, record -> ShippedEntries.decode(record.payload())
-                        .entries()
-                        .forEach(entry -> assertThat(
-                                        entries.put(entry.lsn(), entry.payload().utf8()))
-                                .as("entry %s twice", entry.lsn())
-                                .isNull()));
+                archive.read(
+                        piece,
+                        record -> ShippedEntries.decode(record.payload())
+                                .entries()
+                                .forEach(entry -> assertThat(entries.put(
+                                                entry.lsn(), entry.payload().utf8()))
+                                        .as("entry %s twice", entry.lsn())
+                                        .isNull()));
             }
         }
         return entries;
@@ -136,9 +138,10 @@ class ArchiverTest {
 
     private static Lsn archived(Shipping shipping, ManagedShard leader) {
         Lsn lsn = append(leader, "entry");
-        await().atMost(PATIENCE).until(() -> shipping.progress(leader.descriptor(), SLOT)
-                .filter(now -> now.applied().compareTo(lsn) >= 0)
-                .isPresent());
+        await().atMost(PATIENCE)
+                .until(() -> shipping.progress(leader.descriptor(), SLOT)
+                        .filter(now -> now.applied().compareTo(lsn) >= 0)
+                        .isPresent());
         return lsn;
     }
 
@@ -189,12 +192,15 @@ class ArchiverTest {
                     QuorateClient client = cluster.client(UnaryOperator.identity());
                     Load load = Load.start(client.shard(shard.shard()), 4, 100)) {
                 load.awaitMore(200);
-                await("something is archived").atMost(PATIENCE).until(() -> Archive.find(store)
-                        .isPresent());
+                await("something is archived")
+                        .atMost(PATIENCE)
+                        .until(() -> Archive.find(store).isPresent());
                 unmount();
-                await("the outage is told").atMost(PATIENCE).until(() -> shipping.progress(shard, SLOT)
-                        .flatMap(ShipProgress::problem)
-                        .isPresent());
+                await("the outage is told")
+                        .atMost(PATIENCE)
+                        .until(() -> shipping.progress(shard, SLOT)
+                                .flatMap(ShipProgress::problem)
+                                .isPresent());
                 load.awaitMore(200);
                 String leader = cluster.awaitLeader(shard);
                 cluster.stop(leader);
@@ -279,16 +285,19 @@ class ArchiverTest {
                 Shipping shipping = new Shipping(cluster)) {
             ShardDescriptor shard = cluster.found(2, "s1", Ledger.NAME);
             LeaderEpoch.repeat(() -> archiveTo(place, cluster.leader(shard), "flush=3600"));
-            await().atMost(PATIENCE).until(() -> shipping.progress(shard, SLOT)
-                    .filter(now -> now.problem().isEmpty() && now.applied().value() > 0)
-                    .isPresent());
+            await().atMost(PATIENCE)
+                    .until(() -> shipping.progress(shard, SLOT)
+                            .filter(now ->
+                                    now.problem().isEmpty() && now.applied().value() > 0)
+                            .isPresent());
             Lsn last = append(cluster.leader(shard), "last");
 
             cluster.stop(cluster.awaitLeader(shard).equals("n1") ? "n2" : "n1");
 
-            await().atMost(PATIENCE).until(() -> read(Archive.find(new DirectoryArchiveStore(place))
-                            .orElseThrow())
-                    .containsKey(last));
+            await().atMost(PATIENCE)
+                    .until(() -> read(Archive.find(new DirectoryArchiveStore(place))
+                                    .orElseThrow())
+                            .containsKey(last));
         }
     }
 
@@ -365,10 +374,12 @@ class ArchiverTest {
     }
 
     private static void awaitProblem(Shipping shipping, ShardDescriptor shard, String text) {
-        await(text).atMost(PATIENCE).until(() -> shipping.progress(shard, SLOT)
-                .flatMap(ShipProgress::problem)
-                .orElse("")
-                .contains(text));
+        await(text)
+                .atMost(PATIENCE)
+                .until(() -> shipping.progress(shard, SLOT)
+                        .flatMap(ShipProgress::problem)
+                        .orElse("")
+                        .contains(text));
     }
 
     @Test
@@ -382,8 +393,9 @@ class ArchiverTest {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
             ManagedShard leader = cluster.leader(shard);
             archiveTo(place, leader);
-            await("something is archived").atMost(PATIENCE).until(() -> Archive.find(store)
-                    .isPresent());
+            await("something is archived")
+                    .atMost(PATIENCE)
+                    .until(() -> Archive.find(store).isPresent());
             unmount();
             try (QuorateClient client = cluster.client(UnaryOperator.identity());
                     Load load = Load.start(client.shard(shard.shard()), 4, 2000)) {

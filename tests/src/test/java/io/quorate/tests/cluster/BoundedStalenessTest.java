@@ -87,8 +87,9 @@ class BoundedStalenessTest {
     }
 
     private CompletableFuture<String> read(Lsn lsn, ReadConsistency consistency, Duration timeout) {
-        return follower().query(Ledger.key(lsn), consistency, timeout).thenApply(result -> result.value()
-                .utf8());
+        return follower()
+                .query(Ledger.key(lsn), consistency, timeout)
+                .thenApply(result -> result.value().utf8());
     }
 
     private static RejectReason refusal(CompletableFuture<?> read) {

@@ -186,9 +186,11 @@ class ColdLogTest {
     private void ship(String... slots) {
         try (Shipping shipping = new Shipping(cluster.nodes)) {
             for (String slot : slots) {
-                patiently(slot + " has all").until(() -> shipping.progress(cluster.shard, slot), now -> now.filter(
-                                sent -> sent.applied().compareTo(written.lastKey()) >= 0)
-                        .isPresent());
+                patiently(slot + " has all")
+                        .until(
+                                () -> shipping.progress(cluster.shard, slot),
+                                now -> now.filter(sent -> sent.applied().compareTo(written.lastKey()) >= 0)
+                                        .isPresent());
             }
         }
     }
@@ -296,10 +298,11 @@ class ColdLogTest {
     /** The test of this test: with one holder too many stopped, no member has anything to read. */
     private void assertNowhereElse(Range segment) {
         for (ManagedShard member : cluster.members()) {
-            patiently("the consensus log is purged").untilAsserted(() -> assertThatThrownBy(
-                            () -> member.tail(segment.first(), SliceLimits.DEFAULT, PATIENCE)
-                                    .join())
-                    .hasMessageContaining("lies in stripes and cannot be read now"));
+            patiently("the consensus log is purged")
+                    .untilAsserted(() -> assertThatThrownBy(
+                                    () -> member.tail(segment.first(), SliceLimits.DEFAULT, PATIENCE)
+                                            .join())
+                            .hasMessageContaining("lies in stripes and cannot be read now"));
         }
     }
 

@@ -130,7 +130,8 @@ class ConsistencyTest {
         assertThat(follower.readBarrier(new ReadConsistency.Session(ahead), Duration.ofMillis(300))
                         .handle((lsn, failure) -> failure instanceof CompletionException e ? e.getCause() : failure)
                         .join())
-                .isInstanceOfSatisfying(ReadUnavailableException.class, late -> assertThat(late.reason())
-                        .isEqualTo(RejectReason.DEADLINE));
+                .isInstanceOfSatisfying(
+                        ReadUnavailableException.class,
+                        late -> assertThat(late.reason()).isEqualTo(RejectReason.DEADLINE));
     }
 }

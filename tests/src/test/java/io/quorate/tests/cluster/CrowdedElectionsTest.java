@@ -30,8 +30,10 @@ class CrowdedElectionsTest {
 
     private static void appendToAll(InProcessCluster cluster, List<ShardDescriptor> shards, WriteConcern concern) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
-        Awaitility.await("leaders").atMost(PATIENCE).until(() -> shards.stream()
-                .allMatch(shard -> cluster.leaderNow(shard).isPresent()));
+        Awaitility.await("leaders")
+                .atMost(PATIENCE)
+                .until(() -> shards.stream()
+                        .allMatch(shard -> cluster.leaderNow(shard).isPresent()));
         for (ShardDescriptor shard : shards) {
             Awaitility.await(shard.shard().value())
                     .atMost(PATIENCE)

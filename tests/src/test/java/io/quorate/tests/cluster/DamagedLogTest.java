@@ -62,11 +62,13 @@ class DamagedLogTest {
 
             cluster.start(away);
 
-            Awaitility.await("complaint").atMost(PATIENCE).untilAsserted(() -> assertThat(
-                            cluster.shard(damaged, shard).status().health())
-                    .hasValueSatisfying(why -> assertThat(why)
-                            .containsAnyOf(segments)
-                            .contains("cannot be read here", "quorate repair --scrub")));
+            Awaitility.await("complaint")
+                    .atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(
+                                    cluster.shard(damaged, shard).status().health())
+                            .hasValueSatisfying(why -> assertThat(why)
+                                    .containsAnyOf(segments)
+                                    .contains("cannot be read here", "quorate repair --scrub")));
             fill(cluster.leader(shard), 10);
             Replicas.assertEqualState(cluster, shard);
             assertThat(cluster.awaitLeader(shard)).isEqualTo(damaged);

@@ -203,8 +203,9 @@ class EntryStreamTest {
                 .membership()
                 .transferLeadership(cluster.peer(follower).id(), TIMEOUT)
                 .join();
-        Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(openCalls)
-                .doesNotContainAnyElementsOf(calls));
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(openCalls).doesNotContainAnyElementsOf(calls));
     }
 
     /** The third voter keeps the writes going, so some request to the stalled follower is always pending. */

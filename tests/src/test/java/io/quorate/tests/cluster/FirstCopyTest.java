@@ -106,9 +106,10 @@ class FirstCopyTest {
             wire.mended = true;
 
             try (Shipping second = new Shipping(node)) {
-                await().atMost(PATIENCE).until(() -> second.progress(primary.descriptor(), "dr")
-                        .filter(now -> now.applied().compareTo(last) >= 0 || isStranded(now))
-                        .isPresent());
+                await().atMost(PATIENCE)
+                        .until(() -> second.progress(primary.descriptor(), "dr")
+                                .filter(now -> now.applied().compareTo(last) >= 0 || isStranded(now))
+                                .isPresent());
                 assertThat(standby.status().applied()).isGreaterThanOrEqualTo(last);
                 await().atMost(PATIENCE)
                         .untilAsserted(() -> assertThat(standby.digest().join().sha256())

@@ -77,8 +77,9 @@ class ForgottenResultTest {
                 }
 
                 assertThat(write(shard, 1))
-                        .isInstanceOfSatisfying(Indeterminate.class, unknown -> assertThat(unknown.forgotten())
-                                .isTrue());
+                        .isInstanceOfSatisfying(
+                                Indeterminate.class,
+                                unknown -> assertThat(unknown.forgotten()).isTrue());
                 assertThat(((Committed) write(shard, 100)).result().value().longAt(0))
                         .isEqualTo(100);
                 assertThat(shard.queryAndWait(Bytes.utf8("count")).value().longAt(0))

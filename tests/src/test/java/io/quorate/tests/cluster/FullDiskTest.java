@@ -104,8 +104,9 @@ class FullDiskTest {
     }
 
     private void assertNothingLost(InProcessCluster cluster, ShardDescriptor shard) {
-        Awaitility.await("all in order").atMost(PATIENCE).until(() -> Replicas.problems(cluster, shard)
-                .isEmpty());
+        Awaitility.await("all in order")
+                .atMost(PATIENCE)
+                .until(() -> Replicas.problems(cluster, shard).isEmpty());
         Replicas.assertEqualState(cluster, shard);
         for (String node : cluster.runningNodes()) {
             Replicas.assertExactlyOnce(cluster.shard(node, shard), acknowledged);
@@ -157,9 +158,11 @@ class FullDiskTest {
             String leader = cluster.awaitLeader(shard);
             fill(leader, 0);
             awaitProblem(cluster, shard, leader);
-            Awaitility.await("another one leads").atMost(PATIENCE).until(() -> cluster.leaderNow(shard)
-                    .filter(now -> !now.equals(leader))
-                    .isPresent());
+            Awaitility.await("another one leads")
+                    .atMost(PATIENCE)
+                    .until(() -> cluster.leaderNow(shard)
+                            .filter(now -> !now.equals(leader))
+                            .isPresent());
             awaitCommit(cluster, shard);
             makeRoom(leader);
             assertNothingLost(cluster, shard);
@@ -169,8 +172,9 @@ class FullDiskTest {
     @Test
     void aFollowerWithoutRoomForTheLogCatchesUpFromASmallCheckpoint() throws IOException {
         try (InProcessCluster cluster = new InProcessCluster(
-                directory, List.of(() -> new CountingBuild(1, true, false)), config -> config.withDiskReserve(RESERVE)
-                        .withRaft(SmallSegments.keeping(100_000, 1L << 30)))) {
+                directory,
+                List.of(() -> new CountingBuild(1, true, false)),
+                config -> config.withDiskReserve(RESERVE).withRaft(SmallSegments.keeping(100_000, 1L << 30)))) {
             ShardDescriptor shard = cluster.found(3, "s1", CountingBuild.NAME);
             LogVersions versions = new LogVersions(VersionSupport.EMBEDDING, 1);
             Awaitility.await()
@@ -187,11 +191,13 @@ class FullDiskTest {
                 append(cluster.leader(shard), PATIENCE);
             }
             cluster.start(follower);
-            Awaitility.await().atMost(PATIENCE).until(() -> cluster.shard(follower, shard)
-                    .status()
-                    .health()
-                    .orElse("")
-                    .contains("cannot catch up"));
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .until(() -> cluster.shard(follower, shard)
+                            .status()
+                            .health()
+                            .orElse("")
+                            .contains("cannot catch up"));
 
             cluster.runningNodes().stream()
                     .filter(node -> !node.equals(follower))
@@ -199,8 +205,9 @@ class FullDiskTest {
                             cluster.shard(node, shard).checkpoint(PATIENCE).join());
 
             Replicas.assertEqualState(cluster, shard);
-            Awaitility.await().atMost(PATIENCE).until(() -> Replicas.problems(cluster, shard)
-                    .isEmpty());
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .until(() -> Replicas.problems(cluster, shard).isEmpty());
         }
     }
 

@@ -63,9 +63,10 @@ class HungApplyTest {
 
             CompletableFuture<AppendOutcome> held = append(hung, "hold");
 
-            await().atMost(TIMEOUT).until(() -> cluster.leaderNow(shard)
-                    .filter(node -> !node.equals(first))
-                    .isPresent());
+            await().atMost(TIMEOUT)
+                    .until(() -> cluster.leaderNow(shard)
+                            .filter(node -> !node.equals(first))
+                            .isPresent());
             assertThat(held)
                     .as("its writer is free to try the new leader")
                     .succeedsWithin(TIMEOUT)
@@ -92,13 +93,17 @@ class HungApplyTest {
             hanging.addAll(cluster.runningNodes());
             append(cluster.leader(shard), "hold");
 
-            await().atMost(TIMEOUT).until(() -> hanging.stream()
-                    .allMatch(
-                            node -> cluster.shard(node, shard).status().health().isPresent()));
+            await().atMost(TIMEOUT)
+                    .until(() -> hanging.stream()
+                            .allMatch(node ->
+                                    cluster.shard(node, shard).status().health().isPresent()));
 
             // A replica that has stood down would not lead, and one that asks does so every second.
-            await().atMost(TIMEOUT).during(Duration.ofSeconds(4)).until(() -> hanging.stream()
-                    .anyMatch(node -> cluster.shard(node, shard).status().leads()));
+            await().atMost(TIMEOUT)
+                    .during(Duration.ofSeconds(4))
+                    .until(() -> hanging.stream()
+                            .anyMatch(
+                                    node -> cluster.shard(node, shard).status().leads()));
         }
     }
 }

@@ -61,10 +61,12 @@ class HungLogTest {
             CodeInjectionForTesting.put(LOG_THREAD, (local, remote, arguments) -> hang());
             cluster.start("n1");
             ManagedShard hung = cluster.shard("n1", shard);
-            Awaitility.await("it says so").atMost(PATIENCE).until(() -> hung.status()
-                    .health()
-                    .filter(why -> why.contains("hangs"))
-                    .isPresent());
+            Awaitility.await("it says so")
+                    .atMost(PATIENCE)
+                    .until(() -> hung.status()
+                            .health()
+                            .filter(why -> why.contains("hangs"))
+                            .isPresent());
             // its election timeout, at which it becomes a candidate that must not campaign
             Awaitility.await("it leads no more")
                     .during(Duration.ofSeconds(4))

@@ -184,8 +184,9 @@ class IdleTimeClusterTest {
                 .filter(node -> !node.equals(leader))
                 .toList();
         others.forEach(cluster::stop);
-        await().pollDelay(OUTAGE).atMost(PATIENCE).until(() -> cluster.leaderNow(shard)
-                .isEmpty());
+        await().pollDelay(OUTAGE)
+                .atMost(PATIENCE)
+                .until(() -> cluster.leaderNow(shard).isEmpty());
         ahead.set(Duration.ofDays(1));
         others.forEach(cluster::start);
         long dayLater = Instant.now().plus(ahead.get()).toEpochMilli();

@@ -61,7 +61,9 @@ class InterruptedReplicaTest {
 
     private void everyImageStartsWithoutDamageAndTheStepCanBeRepeated(String engine) throws IOException {
         try (InProcessCluster nodes = new InProcessCluster(
-                directory, List.of(KvApplication::new), config -> config.withRaft(SmallSegments.keeping(1, 1 << 10))
+                directory,
+                List.of(KvApplication::new),
+                config -> config.withRaft(SmallSegments.keeping(1, 1 << 10))
                         .withCheckpoints(Duration.ofHours(1), 1L << 30))) {
             cluster = nodes;
             List<Peer> peers = cluster.startAll(2);

@@ -119,11 +119,13 @@ class JointElectionTest {
     }
 
     private void assertCommitsAgain() {
-        await("a new leader that commits").atMost(TIMEOUT).until(() -> cluster.leaderNow(shard)
-                .filter(node -> append(cluster.shard(node, shard), WriteConcern.MAJORITY)
-                                .join()
-                        instanceof Committed)
-                .isPresent());
+        await("a new leader that commits")
+                .atMost(TIMEOUT)
+                .until(() -> cluster.leaderNow(shard)
+                        .filter(node -> append(cluster.shard(node, shard), WriteConcern.MAJORITY)
+                                        .join()
+                                instanceof Committed)
+                        .isPresent());
     }
 
     private void observe() {

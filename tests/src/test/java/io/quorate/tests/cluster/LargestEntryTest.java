@@ -60,12 +60,15 @@ class LargestEntryTest {
             long epoch = leader.status().epoch();
             AppendOutcome one = leader.append(record(appender - MARGIN), WriteConcern.ALL, TIMEOUT)
                     .join();
-            assertThat(one).isInstanceOfSatisfying(Committed.class, committed -> assertThat(committed.missing())
-                    .isEmpty());
+            assertThat(one)
+                    .isInstanceOfSatisfying(
+                            Committed.class,
+                            committed -> assertThat(committed.missing()).isEmpty());
             assertThat(leader.append(record(appender - MARGIN + 1), WriteConcern.ALL, TIMEOUT)
                             .join())
-                    .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
-                            .isEqualTo(RejectReason.TOO_LARGE));
+                    .isInstanceOfSatisfying(
+                            Rejected.class,
+                            rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.TOO_LARGE));
 
             List<LogRecord> full = Collections.nCopies(RECORDS, record((appender - MARGIN) / RECORDS));
             List<AppendOutcome> outcomes = new CopyOnWriteArrayList<>();

@@ -164,8 +164,9 @@ class LostReplyTest {
         gate.lose(false);
         gate.refuse(false);
         assertThat(append.outcome().join())
-                .isInstanceOfSatisfying(Indeterminate.class, unknown -> assertThat(unknown.message())
-                        .contains("session expired"));
+                .isInstanceOfSatisfying(
+                        Indeterminate.class,
+                        unknown -> assertThat(unknown.message()).contains("session expired"));
         // the client lives on in another session
         AppendOutcome next = connected.appendAndWait(Bytes.utf8("then"));
         assertThat(next).isInstanceOf(Committed.class);

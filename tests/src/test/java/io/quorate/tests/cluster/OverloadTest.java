@@ -245,8 +245,10 @@ class OverloadTest {
                 appends.add(connected.append(Bytes.utf8("append " + i)));
             }
             for (CompletableFuture<AppendOutcome> beyond : appends.subList(QUEUE, appends.size())) {
-                assertThat(beyond.join()).isInstanceOfSatisfying(Rejected.class, full -> assertThat(full.reason())
-                        .isEqualTo(RejectReason.QUEUE_FULL));
+                assertThat(beyond.join())
+                        .isInstanceOfSatisfying(
+                                Rejected.class,
+                                full -> assertThat(full.reason()).isEqualTo(RejectReason.QUEUE_FULL));
             }
             capacity.release(QUEUE);
             assertThat(appends.subList(0, QUEUE))

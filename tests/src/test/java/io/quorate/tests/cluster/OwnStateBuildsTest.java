@@ -57,9 +57,11 @@ class OwnStateBuildsTest {
 
     private void start(String engine, Supplier<CountingBuild> build) {
         NODES.forEach(node -> builds.putIfAbsent(node, build.get()));
-        cluster = new InProcessCluster(directory, node -> List.of(() -> builds.get(node)), config -> config.withRaft(
-                                SmallSegments.keeping(1, 1L << 20))
-                        .withCheckpoints(Duration.ofHours(1), 1 << 20))
+        cluster = new InProcessCluster(
+                        directory,
+                        node -> List.of(() -> builds.get(node)),
+                        config -> config.withRaft(SmallSegments.keeping(1, 1L << 20))
+                                .withCheckpoints(Duration.ofHours(1), 1 << 20))
                 .using(Consensus.of(engine));
         shard = cluster.found(3, "s", CountingBuild.NAME);
         raise(1);

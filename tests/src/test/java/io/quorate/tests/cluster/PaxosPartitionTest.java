@@ -57,9 +57,10 @@ class PaxosPartitionTest {
     }
 
     private static void assertFails(CompletableFuture<Void> change, Fate fate) {
-        assertThatThrownBy(change::join).cause().isInstanceOfSatisfying(MembershipException.class, e -> assertThat(
-                        e.fate())
-                .isEqualTo(fate));
+        assertThatThrownBy(change::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        MembershipException.class, e -> assertThat(e.fate()).isEqualTo(fate));
     }
 
     @Test
@@ -124,10 +125,13 @@ class PaxosPartitionTest {
                     .untilAsserted(() -> assertFails(leader.membership().put(fourth, SHORT), Fate.INDETERMINATE));
             partition.heal();
 
-            await("another try finds out").atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> cluster.leader(shard)
-                    .membership()
-                    .put(fourth, PATIENCE)
-                    .join());
+            await("another try finds out")
+                    .atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> cluster.leader(shard)
+                            .membership()
+                            .put(fourth, PATIENCE)
+                            .join());
             assertThat(cluster.leader(shard).status().peers()).hasSize(4).contains(fourth);
             Replicas.assertEqualState(cluster, shard);
         }

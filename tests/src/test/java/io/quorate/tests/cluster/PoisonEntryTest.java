@@ -159,9 +159,11 @@ class PoisonEntryTest {
                             .join())
                     .isInstanceOf(Indeterminate.class);
             awaitParked(parked, last);
-            Awaitility.await("another leader").atMost(TIMEOUT).until(() -> cluster.leaderNow(shard)
-                    .filter(now -> !now.equals(leader))
-                    .isPresent());
+            Awaitility.await("another leader")
+                    .atMost(TIMEOUT)
+                    .until(() -> cluster.leaderNow(shard)
+                            .filter(now -> !now.equals(leader))
+                            .isPresent());
             assertThat(commit(cluster, shard, "good").compareTo(last)).isPositive();
             cluster.stop(leader);
             poisoned.clear();

@@ -173,8 +173,10 @@ class ReturningPeerTest {
                 .until(() -> other.status().leads());
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("another history"));
         assertThat(other.append(record, WriteConcern.MAJORITY, PATIENCE).join())
-                .isInstanceOfSatisfying(Committed.class, committed -> assertThat(acknowledged)
-                        .as("LSNs acknowledged for other entries")
-                        .containsKey(committed.lsn()));
+                .isInstanceOfSatisfying(
+                        Committed.class,
+                        committed -> assertThat(acknowledged)
+                                .as("LSNs acknowledged for other entries")
+                                .containsKey(committed.lsn()));
     }
 }

@@ -104,15 +104,18 @@ class RollingUpgradeTest {
                 }
                 VersionSurvey survey = Awaitility.await("all members heard")
                         .atMost(PATIENCE)
-                        .until(() -> cluster.leader(shard).surveyVersions().join(), found -> found.silent()
-                                .isEmpty());
+                        .until(
+                                () -> cluster.leader(shard).surveyVersions().join(),
+                                found -> found.silent().isEmpty());
                 assertThat(survey.newest())
                         .as("all builds here have the same feature levels")
                         .isEqualTo(new LogVersions(VersionSupport.FEATURE_LEVELS.newest(), 1));
                 assertThat(survey.objections(SECOND)).singleElement().asString().startsWith("n3.");
                 assertThat(raise(cluster, shard, SECOND))
-                        .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.message())
-                                .contains("n3.", "supports apply versions 1, not 2"));
+                        .isInstanceOfSatisfying(
+                                Rejected.class,
+                                rejected -> assertThat(rejected.message())
+                                        .contains("n3.", "supports apply versions 1, not 2"));
 
                 restart(cluster, "n3", Build.NEW);
                 load.awaitMore(50);
@@ -240,18 +243,21 @@ class RollingUpgradeTest {
             assertThat(cluster.leader(shard)
                             .append(smuggled, WriteConcern.MAJORITY, PATIENCE)
                             .join())
-                    .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
-                            .isEqualTo(RejectReason.INVALID));
+                    .isInstanceOfSatisfying(
+                            Rejected.class,
+                            rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.INVALID));
             String away = cluster.follower(shard);
             cluster.stop(away);
             assertThat(raise(cluster, shard, SECOND))
-                    .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.message())
-                            .contains(away + ".", "does not answer"));
+                    .isInstanceOfSatisfying(
+                            Rejected.class,
+                            rejected -> assertThat(rejected.message()).contains(away + ".", "does not answer"));
             cluster.start(away);
             awaitRaised(cluster, shard);
             assertThat(raise(cluster, shard, LogVersions.FIRST))
-                    .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.message())
-                            .contains("never go back"));
+                    .isInstanceOfSatisfying(
+                            Rejected.class,
+                            rejected -> assertThat(rejected.message()).contains("never go back"));
         }
     }
 }

@@ -84,8 +84,11 @@ class SendDelayTest {
                         .withSendDelay(delay)));
         List.of("n1", "n2", "n3").forEach(node -> cluster.intercept(node, counter(node)));
         shard = cluster.found(3, "s1", Ledger.NAME);
-        Awaitility.await("all have heard the leader").atMost(PATIENCE).until(() -> cluster.runningNodes().stream()
-                .allMatch(node -> cluster.shard(node, shard).status().leader().isPresent()));
+        Awaitility.await("all have heard the leader")
+                .atMost(PATIENCE)
+                .until(() -> cluster.runningNodes().stream()
+                        .allMatch(node ->
+                                cluster.shard(node, shard).status().leader().isPresent()));
         for (int i = 1; i < APPENDS; i++) {
             append(WriteConcern.MAJORITY);
         }
@@ -166,8 +169,9 @@ class SendDelayTest {
         Awaitility.await("the spare follower has come to the entry")
                 .atMost(PATIENCE)
                 .until(() -> spare.status().health().isPresent());
-        Awaitility.await("stepped down").atMost(PATIENCE).until(() -> !leader.status()
-                .leads());
+        Awaitility.await("stepped down")
+                .atMost(PATIENCE)
+                .until(() -> !leader.status().leads());
     }
 
     @Test

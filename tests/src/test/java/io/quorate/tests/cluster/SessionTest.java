@@ -106,9 +106,10 @@ class SessionTest {
             List<CompletableFuture<AppendOutcome>> outcomes =
                     List.of(new CompletableFuture<>(), new CompletableFuture<>());
             leader.appendAll(
-                    List.of(record, record), WriteConcern.MAJORITY, TIMEOUT, (position, outcome) -> outcomes.get(
-                                    position)
-                            .complete(outcome));
+                    List.of(record, record),
+                    WriteConcern.MAJORITY,
+                    TIMEOUT,
+                    (position, outcome) -> outcomes.get(position).complete(outcome));
             assertThat(epoch.join(outcomes.get(0))).isEqualTo(epoch.join(outcomes.get(1)));
         });
 
@@ -139,8 +140,10 @@ class SessionTest {
         append(record(writer, 1, "first"));
         Lsn second = lsn(append(LogRecord.of(EntryKind.USER, writer, 2, 1, Bytes.utf8("first has been answered"))));
         AppendOutcome retry = append(record(writer, 1, "first"));
-        assertThat(retry).isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
-                .isEqualTo(RejectReason.ALREADY_ACKNOWLEDGED));
+        assertThat(retry)
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.ALREADY_ACKNOWLEDGED));
         assertThat(lastLsn()).isEqualTo(second);
     }
 
@@ -155,13 +158,15 @@ class SessionTest {
         Lsn before = lastLsn();
         for (int i = 0; i < 2; i++) {
             assertThat(append(record(writer, 1, "too late")))
-                    .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
-                            .isEqualTo(RejectReason.SESSION_EXPIRED));
+                    .isInstanceOfSatisfying(
+                            Rejected.class,
+                            rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.SESSION_EXPIRED));
         }
         assertThat(lastLsn()).isEqualTo(before);
         assertThat(append(record(new WriterId(Long.MAX_VALUE), 1, "no such writer")))
-                .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
-                        .isEqualTo(RejectReason.SESSION_EXPIRED));
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.SESSION_EXPIRED));
         Replicas.assertEqualState(cluster, shard);
     }
 
@@ -181,9 +186,11 @@ class SessionTest {
             }
             load.awaitMore(40);
             load.stop();
-            assertThat(load.unacknowledged()).allSatisfy(outcome -> assertThat(outcome)
-                    .isInstanceOfSatisfying(Indeterminate.class, unknown -> assertThat(unknown.message())
-                            .contains("session expired")));
+            assertThat(load.unacknowledged())
+                    .allSatisfy(outcome -> assertThat(outcome)
+                            .isInstanceOfSatisfying(
+                                    Indeterminate.class,
+                                    unknown -> assertThat(unknown.message()).contains("session expired")));
             Replicas.assertEqualState(cluster, busy);
             Replicas.assertExactlyOnce(cluster.leader(busy), load.acknowledged());
         }

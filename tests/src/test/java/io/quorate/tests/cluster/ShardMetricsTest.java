@@ -49,10 +49,12 @@ class ShardMetricsTest {
             ManagedShard replica = cluster.leader(shard);
             MetricRegistry leader = replica.metrics();
             // what is measured is counted behind its answer
-            Awaitility.await().atMost(PATIENCE).untilAsserted(() -> assertThat(count(leader, "batch.records"))
-                    .isBetween(1L, acknowledged + 10L)
-                    .isEqualTo(count(leader, "batch.bytes"))
-                    .isEqualTo(count(leader, "batch.answer")));
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(count(leader, "batch.records"))
+                            .isBetween(1L, acknowledged + 10L)
+                            .isEqualTo(count(leader, "batch.bytes"))
+                            .isEqualTo(count(leader, "batch.answer")));
             assertThat(count(leader, "apply"))
                     .as("batches of the store, each of one Raft entry or more")
                     .isBetween(1L, replica.status().committedIndex());

@@ -119,10 +119,11 @@ class ShipGapTest {
             Lsn last = primary.status().applied();
 
             try (Shipping shipping = new Shipping(first)) {
-                await().atMost(PATIENCE).until(() -> shipping.progress(primary.descriptor(), "dr")
-                        .filter(now -> now.applied().compareTo(last) >= 0
-                                && now.problem().isEmpty())
-                        .isPresent());
+                await().atMost(PATIENCE)
+                        .until(() -> shipping.progress(primary.descriptor(), "dr")
+                                .filter(now -> now.applied().compareTo(last) >= 0
+                                        && now.problem().isEmpty())
+                                .isPresent());
                 await().atMost(PATIENCE)
                         .untilAsserted(() -> assertThat(standby.digest().join().sha256())
                                 .isEqualTo(primary.digest().join().sha256()));

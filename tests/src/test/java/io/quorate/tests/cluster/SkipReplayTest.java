@@ -82,13 +82,16 @@ class SkipReplayTest {
 
             for (int i = 0; i < 2; i++) {
                 assertThatThrownBy(() -> cluster.host(node).shards().settleEntry(shard.groupId(), skipped))
-                        .isInstanceOfSatisfying(SkipRefusedException.class, refusal -> assertThat(refusal.kind())
-                                .isEqualTo(SkipRefusedException.Kind.DIVERGED));
+                        .isInstanceOfSatisfying(
+                                SkipRefusedException.class,
+                                refusal -> assertThat(refusal.kind()).isEqualTo(SkipRefusedException.Kind.DIVERGED));
                 assertDiverged(cluster.shard(node, shard));
             }
-            Awaitility.await("another leads").atMost(PATIENCE).until(() -> cluster.leaderNow(shard)
-                    .filter(other -> !other.equals(node))
-                    .isPresent());
+            Awaitility.await("another leads")
+                    .atMost(PATIENCE)
+                    .until(() -> cluster.leaderNow(shard)
+                            .filter(other -> !other.equals(node))
+                            .isPresent());
             cluster.leader(shard)
                     .append(record("without it"), WriteConcern.MAJORITY, PATIENCE)
                     .join();
@@ -139,19 +142,23 @@ class SkipReplayTest {
 
     @Test
     void whatWasAppliedBeforeAPowerLossIsNotHeldAlsoWhereItCannotBeAppliedAgain() throws IOException {
-        parkAtWhatWasApplied(SkipReplayTest::losePower, (cluster, shard, poison) -> assertThatThrownBy(
-                        () -> cluster.host("n1").shards().holdEntry(shard.groupId(), poison, 1))
-                .isInstanceOf(SkipRefusedException.class)
-                .hasMessageContaining("it may have applied it"));
+        parkAtWhatWasApplied(
+                SkipReplayTest::losePower,
+                (cluster, shard, poison) -> assertThatThrownBy(
+                                () -> cluster.host("n1").shards().holdEntry(shard.groupId(), poison, 1))
+                        .isInstanceOf(SkipRefusedException.class)
+                        .hasMessageContaining("it may have applied it"));
     }
 
     /** The control: what the boot of the machine that is kept beside the floor is for. */
     @Test
     @RaftOnly("only Raft has a floor")
     void withoutTheNoteOfAnotherBootTheFloorThatIsLeftLetsItBeHeld() throws IOException {
-        parkAtWhatWasApplied(SkipReplayTest::loseFloor, (cluster, shard, poison) -> assertThat(
-                        cluster.host("n1").shards().holdEntry(shard.groupId(), poison, 1))
-                .isPresent());
+        parkAtWhatWasApplied(
+                SkipReplayTest::loseFloor,
+                (cluster, shard, poison) -> assertThat(
+                                cluster.host("n1").shards().holdEntry(shard.groupId(), poison, 1))
+                        .isPresent());
     }
 
     private void parkAtWhatWasApplied(Loss loss, Outcome outcome) throws IOException {

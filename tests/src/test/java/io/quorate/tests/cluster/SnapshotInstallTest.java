@@ -85,9 +85,10 @@ class SnapshotInstallTest {
     /** Nobody writes while the checkpoint is made: a shard with few writes must not keep its log for ever. */
     @Test
     void theLogOfAQuietShardGoesBehindACheckpoint() {
-        try (InProcessCluster cluster =
-                new InProcessCluster(directory, List.of(Ledger::new), config -> SlotTest.forgetful(config)
-                        .withCheckpoints(Duration.ofDays(1), 1L << 40))) {
+        try (InProcessCluster cluster = new InProcessCluster(
+                directory,
+                List.of(Ledger::new),
+                config -> SlotTest.forgetful(config).withCheckpoints(Duration.ofDays(1), 1L << 40))) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
             ManagedShard alone = cluster.leader(shard);
             long before = Replicas.firstLoggedIndex(cluster, "n1", shard);

@@ -70,9 +70,10 @@ class StagingTest {
     }
 
     private static void assertFails(CompletableFuture<Void> change, Fate fate) {
-        assertThatThrownBy(change::join).cause().isInstanceOfSatisfying(MembershipException.class, e -> assertThat(
-                        e.fate())
-                .isEqualTo(fate));
+        assertThatThrownBy(change::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        MembershipException.class, e -> assertThat(e.fate()).isEqualTo(fate));
     }
 
     @ParameterizedTest(name = "the observer has the joint configuration: {0}")

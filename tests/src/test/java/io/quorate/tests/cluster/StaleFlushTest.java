@@ -59,8 +59,9 @@ class StaleFlushTest {
             // the new leader's first entry and ours must both lie where one of these lay
             assertThat(lost).as("entries before it gave up leadership").isGreaterThanOrEqualTo(2);
             cluster.stop(slow);
-            Awaitility.await("another leader").atMost(PATIENCE).until(() -> cluster.leaderNow(shard)
-                    .isPresent());
+            Awaitility.await("another leader")
+                    .atMost(PATIENCE)
+                    .until(() -> cluster.leaderNow(shard).isPresent());
             CodeInjectionForTesting.put(LOG_THREAD, (local, remote, arguments) -> {
                 if (id.equals(String.valueOf(local))) {
                     await(diskIsBack);
@@ -73,22 +74,27 @@ class StaleFlushTest {
                 ManagedShard next = cluster.leader(shard);
                 next.append(record("the next leader is ready"), WriteConcern.MAJORITY, PATIENCE)
                         .join();
-                Awaitility.await("the slow one hears of it").atMost(PATIENCE).until(() -> cluster.shard(slow, shard)
-                        .status()
-                        .leader()
-                        .equals(next.status().leader()));
+                Awaitility.await("the slow one hears of it")
+                        .atMost(PATIENCE)
+                        .until(() -> cluster.shard(slow, shard)
+                                .status()
+                                .leader()
+                                .equals(next.status().leader()));
                 AppendOutcome outcome = next.append(record("after"), WriteConcern.ALL, Duration.ofSeconds(3))
                         .join();
-                assertThat(outcome).isInstanceOfSatisfying(Committed.class, committed -> assertThat(committed.missing())
-                        .containsExactly(id));
+                assertThat(outcome)
+                        .isInstanceOfSatisfying(
+                                Committed.class,
+                                committed -> assertThat(committed.missing()).containsExactly(id));
             } finally {
                 diskIsBack.countDown();
             }
             assertThat(cluster.leader(shard)
                             .append(record("with a disk"), WriteConcern.ALL, PATIENCE)
                             .join())
-                    .isInstanceOfSatisfying(Committed.class, committed -> assertThat(committed.missing())
-                            .isEmpty());
+                    .isInstanceOfSatisfying(
+                            Committed.class,
+                            committed -> assertThat(committed.missing()).isEmpty());
             Replicas.assertEqualState(cluster, shard);
         } finally {
             CodeInjectionForTesting.remove(LOG_THREAD);

@@ -287,8 +287,9 @@ class StandbyFaultsTest extends StandbyPair {
         shipping.add(new Shipping(first));
         assertThat(append("both", PATIENCE).missing()).isEmpty();
         change(SlotCommand.of(Operation.PAUSE, SLOT));
-        await("its metrics end with its sender").atMost(PATIENCE).until(() -> primary.metrics().getNames().stream()
-                .noneMatch(name -> name.contains(";slot=")));
+        await("its metrics end with its sender")
+                .atMost(PATIENCE)
+                .until(() -> primary.metrics().getNames().stream().noneMatch(name -> name.contains(";slot=")));
 
         assertThat(append("alone", PATIENCE).missing()).isEmpty();
 

@@ -38,9 +38,10 @@ class StandbyForkTest extends StandbyPair {
         dropLog();
         createSlot(Lsn.ZERO);
 
-        assertThat(ship()).hasValueSatisfying(problem -> assertThat(problem)
-                .contains("cannot be compared", "first save")
-                .doesNotContain("promote"));
+        assertThat(ship())
+                .hasValueSatisfying(problem -> assertThat(problem)
+                        .contains("cannot be compared", "first save")
+                        .doesNotContain("promote"));
         assertThat(standby.status().applied()).isEqualTo(LAST);
     }
 

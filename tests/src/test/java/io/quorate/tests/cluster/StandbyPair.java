@@ -139,11 +139,13 @@ abstract class StandbyPair {
     }
 
     void awaitProblem(String text) {
-        await(text).atMost(PATIENCE).until(() -> primary.shipping()
-                .progress(SLOT)
-                .flatMap(ShipProgress::problem)
-                .orElse("")
-                .contains(text));
+        await(text)
+                .atMost(PATIENCE)
+                .until(() -> primary.shipping()
+                        .progress(SLOT)
+                        .flatMap(ShipProgress::problem)
+                        .orElse("")
+                        .contains(text));
     }
 
     double metric(String name, String slot) {

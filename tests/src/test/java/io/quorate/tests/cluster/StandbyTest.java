@@ -65,9 +65,11 @@ class StandbyTest {
             ShardDescriptor shard,
             Function<ManagedShard, CompletableFuture<AppendOutcome>> command) {
         AtomicBoolean undecided = new AtomicBoolean();
-        AppendOutcome outcome = cluster.onLeader(shard, leader -> command.apply(leader)
-                .whenComplete((attempt, failure) ->
-                        undecided.compareAndSet(false, attempt instanceof AppendOutcome.Indeterminate)));
+        AppendOutcome outcome = cluster.onLeader(
+                shard,
+                leader -> command.apply(leader)
+                        .whenComplete((attempt, failure) ->
+                                undecided.compareAndSet(false, attempt instanceof AppendOutcome.Indeterminate)));
         assertThat(outcome).isInstanceOf(Committed.class);
         Committed committed = (Committed) outcome;
         if (!undecided.get()) {
@@ -138,8 +140,9 @@ class StandbyTest {
                         .until(() -> standby.leader(copy).status().applied().compareTo(acknowledged) >= 0);
                 assertSame(primary, shard, standby, copy);
                 Replicas.assertExactlyOnce(standby.leader(copy), load.acknowledged());
-                await("the leader ships").atMost(PATIENCE).until(() -> shipping.progress(shard, SLOT)
-                        .isPresent());
+                await("the leader ships")
+                        .atMost(PATIENCE)
+                        .until(() -> shipping.progress(shard, SLOT).isPresent());
 
                 Lsn last = standby.leader(copy).status().applied();
                 Committed promoted =
@@ -209,16 +212,18 @@ class StandbyTest {
                         .failsWithin(PATIENCE)
                         .withThrowableOfType(ExecutionException.class)
                         .withMessageContaining("standby");
-                await("but not older than is asked for").atMost(PATIENCE).untilAsserted(() -> assertThat(
-                                second.leader(copy)
+                await("but not older than is asked for")
+                        .atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(second.leader(copy)
                                         .readBarrier(new ReadConsistency.BoundedStaleness(Duration.ZERO), PATIENCE))
-                        .failsWithin(PATIENCE)
-                        .withThrowableOfType(ExecutionException.class)
-                        .withMessageContaining("ms old, more than 0 ms"));
+                                .failsWithin(PATIENCE)
+                                .withThrowableOfType(ExecutionException.class)
+                                .withMessageContaining("ms old, more than 0 ms"));
 
-                await().atMost(PATIENCE).until(() -> ships.progress(shard, SLOT)
-                        .filter(now -> now.problem().isEmpty())
-                        .isPresent());
+                await().atMost(PATIENCE)
+                        .until(() -> ships.progress(shard, SLOT)
+                                .filter(now -> now.problem().isEmpty())
+                                .isPresent());
                 first.leader(shard)
                         .shipping()
                         .demote(Optional.empty(), PATIENCE)
@@ -231,9 +236,10 @@ class StandbyTest {
                 follow(second, copy, first, false);
                 assertThat(append(second.leader(copy), "the other way")).isInstanceOf(Committed.class);
                 assertSame(second, copy, first, shard);
-                await().atMost(PATIENCE).until(() -> back.progress(copy, SLOT)
-                        .filter(now -> now.problem().isEmpty())
-                        .isPresent());
+                await().atMost(PATIENCE)
+                        .until(() -> back.progress(copy, SLOT)
+                                .filter(now -> now.problem().isEmpty())
+                                .isPresent());
                 assertThat(first.leader(shard).slots())
                         .as("slots of what follows now")
                         .isEmpty();
@@ -265,10 +271,12 @@ class StandbyTest {
             first.leader(shard).shipping().demote(Optional.empty(), PATIENCE).join();
             follow(second, copy, first, true);
             try (Shipping back = new Shipping(second)) {
-                await("its own entries are told of").atMost(PATIENCE).until(() -> back.progress(copy, SLOT)
-                        .flatMap(ShipProgress::problem)
-                        .filter(problem -> problem.contains("in another way"))
-                        .isPresent());
+                await("its own entries are told of")
+                        .atMost(PATIENCE)
+                        .until(() -> back.progress(copy, SLOT)
+                                .flatMap(ShipProgress::problem)
+                                .filter(problem -> problem.contains("in another way"))
+                                .isPresent());
                 assertThat(back.progress(copy, SLOT).orElseThrow().applied()).isEqualTo(Lsn.ZERO);
                 AppendOutcome alone = second.leader(copy)
                         .append(
@@ -276,8 +284,10 @@ class StandbyTest {
                                 WriteConcern.MAJORITY,
                                 Duration.ofMillis(300))
                         .join();
-                assertThat(alone).isInstanceOfSatisfying(Committed.class, committed -> assertThat(committed.missing())
-                        .containsExactly("standby " + SLOT));
+                assertThat(alone)
+                        .isInstanceOfSatisfying(
+                                Committed.class,
+                                committed -> assertThat(committed.missing()).containsExactly("standby " + SLOT));
             }
             try (Shipping late = new Shipping(first)) {
                 await("the former primary knows where they went apart")
@@ -313,8 +323,10 @@ class StandbyTest {
                                                 Duration.ofMillis(300))
                                         .join(),
                                 Committed.class::isInstance);
-                assertThat(alone).isInstanceOfSatisfying(Committed.class, committed -> assertThat(committed.missing())
-                        .containsExactly("standby " + SLOT));
+                assertThat(alone)
+                        .isInstanceOfSatisfying(
+                                Committed.class,
+                                committed -> assertThat(committed.missing()).containsExactly("standby " + SLOT));
             }
             try (Shipping shipping = new Shipping(primary);
                     QuorateClient client = primary.client(UnaryOperator.identity());

@@ -80,8 +80,10 @@ class SuccessionTest {
                 load.awaitMore(300);
                 load.stop();
                 long last = cluster.shard(leader, shard).status().committedIndex();
-                await().atMost(Duration.ofSeconds(60)).until(() -> successors.stream()
-                        .allMatch(node -> cluster.shard(node, shard).status().committedIndex() >= last));
+                await().atMost(Duration.ofSeconds(60))
+                        .until(() -> successors.stream()
+                                .allMatch(node ->
+                                        cluster.shard(node, shard).status().committedIndex() >= last));
 
                 cluster.stop(leader);
 

@@ -51,8 +51,9 @@ class WaitingThreadsTest {
             ManagedShard leader = cluster.leader(shard);
             LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
             assertThat(leader.append(record, WriteConcern.ALL, PATIENCE).join()).isInstanceOf(Committed.class);
-            assertThat(threads("LogAppenderDaemon")).hasSize(REPLICAS - 1).allMatch(thread -> thread.getThreadName()
-                    .contains("PromptAppender"));
+            assertThat(threads("LogAppenderDaemon"))
+                    .hasSize(REPLICAS - 1)
+                    .allMatch(thread -> thread.getThreadName().contains("PromptAppender"));
             Awaitility.await("ten times a second each by Ratis' own signal")
                     .atMost(PATIENCE)
                     .until(() -> waitsInASecond("StateMachineUpdater") <= 2 * REPLICAS);

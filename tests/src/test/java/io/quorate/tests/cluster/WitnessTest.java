@@ -254,10 +254,12 @@ class WitnessTest {
         cluster.start("n4");
         assertAllIsOn("n3");
         for (String gone : List.of("n1", "n2")) {
-            await().atMost(PATIENCE).ignoreExceptions().until(() -> members()
-                    .remove(cluster.peer(gone).id(), PATIENCE)
-                    .thenApply(out -> true)
-                    .join());
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> members()
+                            .remove(cluster.peer(gone).id(), PATIENCE)
+                            .thenApply(out -> true)
+                            .join());
         }
     }
 

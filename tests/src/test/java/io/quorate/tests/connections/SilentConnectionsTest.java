@@ -44,9 +44,10 @@ class SilentConnectionsTest {
     private Path directory;
 
     private void start(RatisSettings settings) throws Exception {
-        nodes = new LocalCluster(directory, NodeStarter.embedded((spec, node) -> node.listen(
-                                nodes.address(spec.name() + "/behind"))
-                        .raft(settings)))
+        nodes = new LocalCluster(
+                        directory,
+                        NodeStarter.embedded((spec, node) -> node.listen(nodes.address(spec.name() + "/behind"))
+                                .raft(settings)))
                 .withRealPeriods();
         for (String name : List.of("n0", "n1", "n2")) {
             Firewall firewall = new Firewall(
@@ -73,8 +74,9 @@ class SilentConnectionsTest {
     private void writeEverywhere(int bytes) {
         Bytes put = new KvCommand.Put(Bytes.utf8("key"), Bytes.wrap(new byte[bytes])).encode();
         assertThat(client.shard(SHARD).appendAndWait(put, WriteConcern.ALL, PATIENCE))
-                .isInstanceOfSatisfying(AppendOutcome.Committed.class, committed -> assertThat(committed.missing())
-                        .isEmpty());
+                .isInstanceOfSatisfying(
+                        AppendOutcome.Committed.class,
+                        committed -> assertThat(committed.missing()).isEmpty());
     }
 
     private void writeUntilStreamsUseFrames() {
@@ -132,10 +134,12 @@ class SilentConnectionsTest {
                 firewalls.stream().map(Firewall::hold).toList();
         Bytes put = new KvCommand.Put(Bytes.utf8("key"), Bytes.EMPTY).encode();
         CompletableFuture<AppendOutcome> waiting = client.shard(SHARD).append(put, PATIENCE);
-        Awaitility.await().atMost(PATIENCE).untilAsserted(() -> assertThat(
-                        client.shard(SHARD).appendAndWait(put, WriteConcern.MAJORITY, Duration.ofMillis(300)))
-                .asString()
-                .contains("may be overloaded or paused"));
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(
+                                client.shard(SHARD).appendAndWait(put, WriteConcern.MAJORITY, Duration.ofMillis(300)))
+                        .asString()
+                        .contains("may be overloaded or paused"));
         pauses.forEach(pause -> pause.complete(null));
 
         assertThat(waiting.join()).isInstanceOf(AppendOutcome.Committed.class);

@@ -142,8 +142,9 @@ public abstract class ReplicatedLogContract {
             }
             for (int i = 0; i < 100; i++) {
                 assertThat(epoch.join(outcomes.get(i)))
-                        .isInstanceOfSatisfying(Committed.class, committed -> assertThat(committed.missing())
-                                .isEmpty());
+                        .isInstanceOfSatisfying(
+                                Committed.class,
+                                committed -> assertThat(committed.missing()).isEmpty());
                 assertThat(((Committed) outcomes.get(i).join()).lsn().value()).isEqualTo(before.value() + 1 + i);
             }
         });
@@ -180,8 +181,9 @@ public abstract class ReplicatedLogContract {
                 AppendOutcome outcome = append(epoch, record("concern"), concern);
                 assertThat(outcome)
                         .as(concern.toString())
-                        .isInstanceOfSatisfying(Committed.class, committed -> assertThat(committed.missing())
-                                .isEmpty());
+                        .isInstanceOfSatisfying(
+                                Committed.class,
+                                committed -> assertThat(committed.missing()).isEmpty());
             }
             assertThat(append(epoch, record("one"), WriteConcern.ONE))
                     .isInstanceOfAny(Committed.class, AppendOutcome.LeaderDurable.class);

@@ -55,14 +55,17 @@ class EditedOwnStateTest {
     }
 
     private static void awaitCount(LocalCluster nodes, String count) {
-        await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(count(nodes))
-                .isEqualTo(count));
+        await().atMost(LocalCluster.TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(count(nodes)).isEqualTo(count));
     }
 
     private static void awaitHalted(LocalCluster nodes) {
-        await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(
-                        nodes.shard("n1", SHARD).status().health().orElse(""))
-                .contains("another outcome", "before its restart"));
+        await().atMost(LocalCluster.TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(
+                                nodes.shard("n1", SHARD).status().health().orElse(""))
+                        .contains("another outcome", "before its restart"));
     }
 
     @Test

@@ -50,9 +50,12 @@ class OldLevelTest {
 
             cluster.runningNodes().stream()
                     .filter(node -> !node.equals(leading))
-                    .forEach(node -> await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                                    cluster.shard(node, shard).status().health().orElse(""))
-                            .contains("entry 1 another outcome")));
+                    .forEach(node -> await().atMost(LocalCluster.TIMEOUT)
+                            .untilAsserted(() -> assertThat(cluster.shard(node, shard)
+                                            .status()
+                                            .health()
+                                            .orElse(""))
+                                    .contains("entry 1 another outcome")));
             assertThat(leader.status().health()).isEmpty();
             assertThat(leader.query(Bytes.EMPTY, new ReadConsistency.Linearizable(), LocalCluster.TIMEOUT)
                             .join()

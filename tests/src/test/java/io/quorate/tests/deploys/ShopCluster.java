@@ -92,9 +92,9 @@ final class ShopCluster implements AutoCloseable {
     }
 
     void awaitHalted(String node, String words) {
-        ENGINES.forEach(
-                shard -> await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(
-                                problem(node, shard))
+        ENGINES.forEach(shard -> await().atMost(LocalCluster.TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(problem(node, shard))
                         .as("%s on %s", shard, node)
                         .contains("another outcome", words)));
     }

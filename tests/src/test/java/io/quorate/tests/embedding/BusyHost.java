@@ -70,13 +70,12 @@ final class BusyHost {
         public Bytes query(Bytes query, StateView state) {
             List<String> list = new ArrayList<>();
             StringBuilder joined = new StringBuilder();
-            long rows =
-                    switch (query.utf8()) {
-                        case "list" -> scan(state, 10 * PASSES, value -> list.add(value.utf8()));
-                        case "join" -> scan(state, 10 * PASSES, value -> joined.append(value.utf8()));
-                        case "recount" -> scan(state, 4 * PASSES, value -> {});
-                        default -> scan(state, PASSES, value -> {});
-                    };
+            long rows = switch (query.utf8()) {
+                case "list" -> scan(state, 10 * PASSES, value -> list.add(value.utf8()));
+                case "join" -> scan(state, 10 * PASSES, value -> joined.append(value.utf8()));
+                case "recount" -> scan(state, 4 * PASSES, value -> {});
+                default -> scan(state, PASSES, value -> {});
+            };
             return Bytes.utf8(rows + " rows, " + (list.size() + joined.length()) + " kept");
         }
 

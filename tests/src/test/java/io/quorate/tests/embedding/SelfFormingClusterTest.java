@@ -184,9 +184,10 @@ class SelfFormingClusterTest {
     }
 
     private void awaitReason(int node, String reason) {
-        await().atMost(TIMEOUT).failFast(() -> nodes.get(node).isFormed()).untilAsserted(() -> assertThatThrownBy(
-                        () -> nodes.get(node).awaitFormed(Duration.ZERO))
-                .hasMessageContaining(reason));
+        await().atMost(TIMEOUT)
+                .failFast(() -> nodes.get(node).isFormed())
+                .untilAsserted(() -> assertThatThrownBy(() -> nodes.get(node).awaitFormed(Duration.ZERO))
+                        .hasMessageContaining(reason));
     }
 
     private NodeBuilder builder(int node) {

@@ -58,12 +58,14 @@ public record CheckResult(
                     .append("): ");
             text.append(violatingKeys.subList(0, Math.min(KEYS_SHOWN, violatingKeys.size())));
         }
-        undecided.stream().limit(KEYS_SHOWN).forEach(key -> text.append("\nkey ")
-                .append(Operation.quoted(key.key()))
-                .append(" with ")
-                .append(key.operations())
-                .append(" operations is undecided: ")
-                .append(key.reason()));
+        undecided.stream()
+                .limit(KEYS_SHOWN)
+                .forEach(key -> text.append("\nkey ")
+                        .append(Operation.quoted(key.key()))
+                        .append(" with ")
+                        .append(key.operations())
+                        .append(" operations is undecided: ")
+                        .append(key.reason()));
         if (undecided.size() > KEYS_SHOWN) {
             text.append("\nand ").append(undecided.size() - KEYS_SHOWN).append(" more undecided keys");
         }

@@ -108,12 +108,13 @@ class FailingSavesTest {
         List<String> replicas = SHARDS.stream()
                 .flatMap(shard -> List.of(nodes).stream().map(node -> shard + " on " + node))
                 .toList();
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(status().findings())
-                .allSatisfy(finding -> {
-                    assertThat(finding.code()).isEqualTo(ClusterFinding.Code.CHECKPOINT_FAILING);
-                    assertThat(finding.message()).contains("'OPTIONS' was saved as a hard link");
-                })
-                .map(finding -> finding.shard() + " on " + finding.node())
-                .containsExactlyInAnyOrderElementsOf(replicas));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(status().findings())
+                        .allSatisfy(finding -> {
+                            assertThat(finding.code()).isEqualTo(ClusterFinding.Code.CHECKPOINT_FAILING);
+                            assertThat(finding.message()).contains("'OPTIONS' was saved as a hard link");
+                        })
+                        .map(finding -> finding.shard() + " on " + finding.node())
+                        .containsExactlyInAnyOrderElementsOf(replicas));
     }
 }

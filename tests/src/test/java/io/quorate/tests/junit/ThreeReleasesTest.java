@@ -176,8 +176,9 @@ class ThreeReleasesTest {
     private void verify(ShardId shard) {
         ShardVerification found = await().atMost(TIMEOUT)
                 .until(() -> cluster.admin().verify(shard), it -> it.result() != ShardVerification.Result.NOT_COMPARED);
-        assertThat(found.replicas()).hasSize(3).allSatisfy(replica -> assertThat(replica.result())
-                .isEqualTo(ShardVerification.Result.EQUAL));
+        assertThat(found.replicas())
+                .hasSize(3)
+                .allSatisfy(replica -> assertThat(replica.result()).isEqualTo(ShardVerification.Result.EQUAL));
     }
 
     private void checkScores(ShardId shard) {

@@ -168,8 +168,9 @@ class EntryApplierCheckTest {
                 .hasMessageContaining("replay: EntryApplierCheck.of(...).seed(11L).histories(60, 60).onlyHistory(");
         String replay = first.getMessage().substring(first.getMessage().indexOf("onlyHistory(") + 12);
         int history = Integer.parseInt(replay.substring(0, replay.indexOf(')')));
-        CheckFailedError again =
-                catchThrowableOfType(CheckFailedError.class, () -> check(Fault.POSITION_BEHIND_THE_DATA)
+        CheckFailedError again = catchThrowableOfType(
+                CheckFailedError.class,
+                () -> check(Fault.POSITION_BEHIND_THE_DATA)
                         .seed(11)
                         .onlyHistory(history)
                         .check());

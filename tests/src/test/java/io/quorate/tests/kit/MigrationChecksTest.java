@@ -36,9 +36,11 @@ class MigrationChecksTest {
 
     private static void assertFinds(ApplicationCheck check, Finding finding, String message) {
         assertThatThrownBy(check::check)
-                .isInstanceOfSatisfying(CheckFailedError.class, error -> assertThat(error.finding())
-                        .as(error.getMessage())
-                        .isEqualTo(finding))
+                .isInstanceOfSatisfying(
+                        CheckFailedError.class,
+                        error -> assertThat(error.finding())
+                                .as(error.getMessage())
+                                .isEqualTo(finding))
                 .hasMessageContaining(message);
     }
 

@@ -260,8 +260,9 @@ class ShardDriverTest {
             Bytes key = Bytes.utf8("x");
 
             assertThat(low.append(KvCommand.put(key, key).encode()))
-                    .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.owner())
-                            .contains(new ShardId("kv-b")));
+                    .isInstanceOfSatisfying(
+                            Rejected.class,
+                            rejected -> assertThat(rejected.owner()).contains(new ShardId("kv-b")));
             assertThatThrownBy(() -> low.query(KvQuery.get(key).encode())).isInstanceOf(ReadUnavailableException.class);
         }
     }

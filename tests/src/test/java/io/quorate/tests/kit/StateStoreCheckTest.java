@@ -74,9 +74,9 @@ class StateStoreCheckTest {
     }
 
     private static CheckFailedError caught(StateStoreFactory factory) {
-        CheckFailedError error =
-                catchThrowableOfType(CheckFailedError.class, () -> StateStoreCheck.of(factory, Path.of("wrong"))
-                        .check());
+        CheckFailedError error = catchThrowableOfType(
+                CheckFailedError.class,
+                () -> StateStoreCheck.of(factory, Path.of("wrong")).check());
         assertThat(error).isNotNull();
         return error;
     }

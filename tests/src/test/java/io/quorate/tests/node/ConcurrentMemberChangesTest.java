@@ -84,9 +84,10 @@ class ConcurrentMemberChangesTest {
     }
 
     private static void assertChanged(ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(AdminException.class, e -> assertThat(e.error())
-                .as(e.getMessage())
-                .isEqualTo(ShardMembers.CHANGED));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        AdminException.class,
+                        e -> assertThat(e.error()).as(e.getMessage()).isEqualTo(ShardMembers.CHANGED));
     }
 
     @Test
@@ -204,9 +205,11 @@ class ConcurrentMemberChangesTest {
                 () -> membership(shard)
                         .put(stale.on(N2).orElseThrow().withRole(Role.VOTER), stale.peers(), LocalCluster.TIMEOUT)
                         .join())) {
-            assertThatThrownBy(change).cause().isInstanceOfSatisfying(MembershipException.class, e -> assertThat(
-                            e.fate())
-                    .isEqualTo(MembershipException.Fate.MEMBERS_CHANGED));
+            assertThatThrownBy(change)
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            MembershipException.class,
+                            e -> assertThat(e.fate()).isEqualTo(MembershipException.Fate.MEMBERS_CHANGED));
         }
         assertThat(admin.members(shard)).isEqualTo(current);
     }

@@ -52,8 +52,9 @@ class ContinuedDrainTest {
                 nodes.stop(3);
 
                 EvacuationSteps continued = steps(admin);
-                Stream.generate(continued::next).takeWhile(Optional::isPresent).forEach(step -> step.orElseThrow()
-                        .run());
+                Stream.generate(continued::next)
+                        .takeWhile(Optional::isPresent)
+                        .forEach(step -> step.orElseThrow().run());
 
                 assertThat(continued.report().problems()).isEmpty();
                 assertThat(admin.members(new ShardId("orders")).roles())

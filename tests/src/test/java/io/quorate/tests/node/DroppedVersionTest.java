@@ -182,8 +182,9 @@ class DroppedVersionTest {
         write();
         deploy(SECOND, "n3");
         awaitMarks(SHARD, "n3", "112");
-        await("n3 answers again").atMost(LocalCluster.TIMEOUT).until(() -> admin.typed().versionNeeds().stream()
-                .allMatch(VersionNeed::known));
+        await("n3 answers again")
+                .atMost(LocalCluster.TIMEOUT)
+                .until(() -> admin.typed().versionNeeds().stream().allMatch(VersionNeed::known));
         assertThat(admin.typed().versionNeeds()).isEmpty();
         deploy(SECOND, "n3");
         write();

@@ -28,11 +28,12 @@ class FormerVoterTest {
     void itIsAddedAlthoughItClosesItselfAfterItWasOpenedForThat(@TempDir Path directory) throws IOException {
         try (LocalCluster nodes = LocalCluster.daemons(directory, node -> new Ledger(entry -> {}))) {
             nodes.startAll(3);
-            Runnable awaitClosed = () -> await().atMost(LocalCluster.TIMEOUT).until(() -> nodes.shard("n3", SHARD)
-                    .status()
-                    .health()
-                    .toString()
-                    .contains("closed"));
+            Runnable awaitClosed = () -> await().atMost(LocalCluster.TIMEOUT)
+                    .until(() -> nodes.shard("n3", SHARD)
+                            .status()
+                            .health()
+                            .toString()
+                            .contains("closed"));
             Consumer<String> slowAddition = line -> {
                 if (line.contains("receives the shard")) {
                     awaitClosed.run();

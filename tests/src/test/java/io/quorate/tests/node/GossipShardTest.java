@@ -141,18 +141,20 @@ class GossipShardTest {
         write(List.of("n2"), 1, WriteConcern.ONE);
         nodes.startAll(List.of("n1", "n3"));
 
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(
-                        admin.typed().possibleLosses())
-                .singleElement()
-                .satisfies(loss -> assertThat(loss.message()).contains("wrapped around", "suspect key")));
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(admin.typed().possibleLosses())
+                        .singleElement()
+                        .satisfies(loss -> assertThat(loss.message()).contains("wrapped around", "suspect key")));
     }
 
     @Test
     void everyReplicaTakesWritesAndALoneOneAlsoAfterARestart() throws IOException {
         write(ALL, 500, WriteConcern.ALL);
         awaitConverged(ALL, 1500);
-        assertThat(admin.typed().checkpoint(CARTS).values()).hasSize(3).noneMatch(answer -> answer.error()
-                .isPresent());
+        assertThat(admin.typed().checkpoint(CARTS).values())
+                .hasSize(3)
+                .noneMatch(answer -> answer.error().isPresent());
         write(ALL, 100, WriteConcern.MAJORITY);
         awaitConverged(ALL, 1800);
         nodes.stopAll();
@@ -285,8 +287,11 @@ class GossipShardTest {
         Supplier<Optional<ManagedShard>> served =
                 () -> nodes.host("n3").shards().find(CARTS);
         Optional<ManagedShard> removed = served.get();
-        AdminPause.beforeChange(admin, step, () -> await().atMost(TIMEOUT)
-                .until(() -> removed.isEmpty() || !served.get().equals(removed)));
+        AdminPause.beforeChange(
+                admin,
+                step,
+                () -> await().atMost(TIMEOUT)
+                        .until(() -> removed.isEmpty() || !served.get().equals(removed)));
 
         admin.addPeer(CARTS, address, true);
         awaitConverged(ALL, 13);
@@ -299,8 +304,9 @@ class GossipShardTest {
                 ((MultiMasterReplica) replica("n3")).group().roster().orElseThrow();
         assertThatThrownBy(((MultiMasterReplica) closed).group().configure(roster)::join)
                 .cause()
-                .isInstanceOfSatisfying(MembershipException.class, failure -> assertThat(failure.fate())
-                        .isEqualTo(MembershipException.Fate.PASSING));
+                .isInstanceOfSatisfying(
+                        MembershipException.class,
+                        failure -> assertThat(failure.fate()).isEqualTo(MembershipException.Fate.PASSING));
     }
 
     private boolean isStable(String name) {
@@ -332,8 +338,9 @@ class GossipShardTest {
         assertThat(increment("n1", WriteConcern.quorum(4), TIMEOUT).join()).isInstanceOf(Rejected.class);
         LogRecord garbled = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("garbled"));
         assertThat(replica("n1").append(garbled, WriteConcern.ONE, TIMEOUT).join())
-                .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
-                        .isEqualTo(RejectReason.INVALID));
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.INVALID));
         write(ALL, 1, WriteConcern.ALL);
 
         admin.typed().removeShard(CARTS);

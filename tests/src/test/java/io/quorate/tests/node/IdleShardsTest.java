@@ -117,9 +117,10 @@ class IdleShardsTest {
                 eventually(() -> {
                     assertThat(host.idleStores().openCount()).isEqualTo(KEPT_OPEN);
                     NodeModules.calls(admin).everybody();
-                    host.all().forEach(replica -> replica.metrics().getMetrics().values().stream()
-                            .filter(Gauge.class::isInstance)
-                            .forEach(gauge -> ((Gauge<?>) gauge).getValue()));
+                    host.all()
+                            .forEach(replica -> replica.metrics().getMetrics().values().stream()
+                                    .filter(Gauge.class::isInstance)
+                                    .forEach(gauge -> ((Gauge<?>) gauge).getValue()));
                     assertThat(host.idleStores().openCount()).isEqualTo(KEPT_OPEN);
                 });
 

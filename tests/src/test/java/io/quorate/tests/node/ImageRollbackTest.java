@@ -189,9 +189,12 @@ class ImageRollbackTest {
         nodes.start(2);
         assertThat(nodes.status(2, shards.get(0)).health().orElseThrow()).contains("returned with less");
         nodes.start(3);
-        await().atMost(LocalCluster.TIMEOUT).until(() -> Stream.of(2, 3)
-                .anyMatch(node ->
-                        nodes.status(node, shards.get(0)).health().orElse("").contains("waits for a leader")));
+        await().atMost(LocalCluster.TIMEOUT)
+                .until(() -> Stream.of(2, 3)
+                        .anyMatch(node -> nodes.status(node, shards.get(0))
+                                .health()
+                                .orElse("")
+                                .contains("waits for a leader")));
         // Paxos voters can fetch what they lack from the observer.
         await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> nodes.status(2, shards.get(1)).applied().equals(acknowledged));

@@ -224,8 +224,9 @@ class JobsAndTimersTest {
                 nodes.stop("n1");
                 assertThat(heard.get("n1").token).isEmpty();
                 assertThat(job.appendAndWait(KEY, WriteConcern.ONE, LocalCluster.TIMEOUT))
-                        .isInstanceOfSatisfying(Rejected.class, stale -> assertThat(stale.reason())
-                                .isEqualTo(RejectReason.STALE_EPOCH));
+                        .isInstanceOfSatisfying(
+                                Rejected.class,
+                                stale -> assertThat(stale.reason()).isEqualTo(RejectReason.STALE_EPOCH));
 
                 nodes.start("n1");
                 Heard restarted = listen(nodes, "n1");

@@ -222,9 +222,10 @@ class LastCopyTest {
             assertServes(shard, "first", "second", "third");
             nodes.awaitEqual(shard);
         }
-        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                        NodeModules.calls(nodes.admin).everybody().setAside())
-                .isEmpty());
+        await().atMost(LocalCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                NodeModules.calls(nodes.admin).everybody().setAside())
+                        .isEmpty());
         assertThat(nodes.data(1).resolve("engines/paxos.damaged")).doesNotExist();
     }
 

@@ -84,9 +84,10 @@ final class LossScenario implements AutoCloseable {
 
     /** Writes keys, and waits until a node has them. */
     void put(ShardId shard, int from, int to, String node) {
-        IntStream.range(from, to).forEach(key -> KvClient.of(client.shard(shard))
-                .withConcern(WriteConcern.MAJORITY)
-                .put(Bytes.utf8("k" + key), value(key)));
+        IntStream.range(from, to)
+                .forEach(key -> KvClient.of(client.shard(shard))
+                        .withConcern(WriteConcern.MAJORITY)
+                        .put(Bytes.utf8("k" + key), value(key)));
         awaitCaughtUp(shard, node);
     }
 

@@ -198,8 +198,9 @@ class MutualTlsTest {
     void aClientIsRefusedByItsDeadlineWithTheCause(Stranger stranger) {
         try (QuorateClient client = QuorateClient.create(stranger.config())) {
             assertThat(put(client, WriteConcern.MAJORITY, SHORT))
-                    .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.message())
-                            .contains("TLS", stranger.cause));
+                    .isInstanceOfSatisfying(
+                            Rejected.class,
+                            rejected -> assertThat(rejected.message()).contains("TLS", stranger.cause));
         }
     }
 

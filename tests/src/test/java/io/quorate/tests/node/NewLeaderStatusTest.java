@@ -58,9 +58,10 @@ class NewLeaderStatusTest {
                 }
 
                 held.clear();
-                await().atMost(LocalCluster.TIMEOUT).until(() -> calls.awaitLeaderOrMaster(SHARD, calls.deadline())
-                        .problem()
-                        .isEmpty());
+                await().atMost(LocalCluster.TIMEOUT)
+                        .until(() -> calls.awaitLeaderOrMaster(SHARD, calls.deadline())
+                                .problem()
+                                .isEmpty());
                 assertThat(admin.typed().leader(SHARD).appliedLsn()).isGreaterThanOrEqualTo(lsn);
             } finally {
                 held.clear();

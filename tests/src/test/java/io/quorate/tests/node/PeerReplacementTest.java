@@ -94,9 +94,10 @@ class PeerReplacementTest {
     }
 
     private static void assertFails(String error, ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(AdminException.class, e -> assertThat(e.error())
-                .as(e.getMessage())
-                .isEqualTo(error));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        AdminException.class,
+                        e -> assertThat(e.error()).as(e.getMessage()).isEqualTo(error));
     }
 
     @Test

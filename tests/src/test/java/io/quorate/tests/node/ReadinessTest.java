@@ -176,8 +176,10 @@ class ReadinessTest {
         held.add(behind);
         append(1);
         awaitNotReady(behind, "apply hangs: entries up to ");
-        Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(quorateStatus())
-                .contains(behind + ": apply of shard " + SHARD + " has blocked thread ", "org.awaitility."));
+        Awaitility.await()
+                .atMost(LocalCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(quorateStatus())
+                        .contains(behind + ": apply of shard " + SHARD + " has blocked thread ", "org.awaitility."));
         append(MANY);
         awaitNotReady(behind, " entries behind: applied ");
         assertThat(isReady(leader())).isTrue();
@@ -227,8 +229,9 @@ class ReadinessTest {
             awaitNotReady(behind, " entries behind: applied ");
             assertThat(quorateStatus()).contains("replica_behind");
         }
-        Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(quorateStatus())
-                .contains("healthy"));
+        Awaitility.await()
+                .atMost(LocalCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(quorateStatus()).contains("healthy"));
     }
 
     @Test

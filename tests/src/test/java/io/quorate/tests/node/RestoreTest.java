@@ -111,11 +111,13 @@ class RestoreTest {
         try (QuorateClient client = nodes.client()) {
             Committed own = (Committed) client.shard(SHARD).appendAndWait(Bytes.utf8("own"));
             for (String node : MEMBERS) {
-                Awaitility.await().atMost(LocalCluster.TIMEOUT).until(() -> nodes.node(node)
-                        .host()
-                        .flatMap(host -> host.shards().find(SHARD))
-                        .filter(shard -> shard.status().applied().compareTo(own.lsn()) >= 0)
-                        .isPresent());
+                Awaitility.await()
+                        .atMost(LocalCluster.TIMEOUT)
+                        .until(() -> nodes.node(node)
+                                .host()
+                                .flatMap(host -> host.shards().find(SHARD))
+                                .filter(shard -> shard.status().applied().compareTo(own.lsn()) >= 0)
+                                .isPresent());
                 ManagedShard replica = nodes.shard(node, SHARD);
                 Map<Lsn, String> expected = MadeUpLog.upTo(75);
                 expected.put(own.lsn(), "own");

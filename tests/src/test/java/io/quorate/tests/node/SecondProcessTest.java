@@ -140,10 +140,13 @@ class SecondProcessTest {
         nodes.start("n1");
 
         // Either a greeting or the metadata tells it first, and the latter also ends its host.
-        Awaitility.await("the copy has noticed").atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                        copy.dismissal().or(() -> replica.status().health()).orElse(""))
-                .containsPattern("(another process runs as peer|two processes are) "
-                        + shard("n3").status().self()));
+        Awaitility.await("the copy has noticed")
+                .atMost(LocalCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(copy.dismissal()
+                                .or(() -> replica.status().health())
+                                .orElse(""))
+                        .containsPattern("(another process runs as peer|two processes are) "
+                                + shard("n3").status().self()));
         Awaitility.await("the copy's group has closed")
                 .atMost(LocalCluster.TIMEOUT)
                 .until(() -> copy.host().isEmpty() || !replica.status().leads());

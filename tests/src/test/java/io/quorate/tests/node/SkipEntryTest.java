@@ -118,8 +118,9 @@ class SkipEntryTest extends PoisonedShard {
             assertThat(admin.possibleLosses()).isEmpty();
 
             admin.skipEntryOfLostPrimary(copy, poison, Set.of());
-            assertThat(admin.possibleLosses()).singleElement().satisfies(loss -> assertThat(loss.message())
-                    .contains("skipped entry " + poison));
+            assertThat(admin.possibleLosses())
+                    .singleElement()
+                    .satisfies(loss -> assertThat(loss.message()).contains("skipped entry " + poison));
         }
     }
 

@@ -104,11 +104,13 @@ class SkipWithoutTest extends PoisonedShard {
             admin.addPeer(pair, nodes.start("n4").address(), true);
             Lsn poison = commit(client.shard(pair), "good").next();
             client.shard(pair).append(Bytes.utf8("poison 1"));
-            Awaitility.await("parked").atMost(LocalCluster.TIMEOUT).until(() -> nodes.shard("n1", pair)
-                    .status()
-                    .health()
-                    .orElse("")
-                    .contains("failed at entry " + poison + ":"));
+            Awaitility.await("parked")
+                    .atMost(LocalCluster.TIMEOUT)
+                    .until(() -> nodes.shard("n1", pair)
+                            .status()
+                            .health()
+                            .orElse("")
+                            .contains("failed at entry " + poison + ":"));
             assertThat(nodes.shard("n1", pair).status().health().orElseThrow()).contains("quorate shards skip");
             nodes.stop("n4");
             assertRefused(

@@ -140,11 +140,13 @@ class SoleSurvivorTest {
             ShardId shard = cluster.create("raft", Consensus.RAFT, "n1 n2 n3");
             cluster.put(shard, 0, 1, "n1");
             String taken = cluster.nodes.address("n2");
-            Awaitility.await().atMost(LocalCluster.TIMEOUT).until(() -> cluster.host("n1")
-                    .shards()
-                    .addresses()
-                    .nodesAt(taken)
-                    .contains(new NodeId("n2")));
+            Awaitility.await()
+                    .atMost(LocalCluster.TIMEOUT)
+                    .until(() -> cluster.host("n1")
+                            .shards()
+                            .addresses()
+                            .nodesAt(taken)
+                            .contains(new NodeId("n2")));
             cluster.stop("n1 n2 n3");
             cluster.nodes.startAt("n1", taken);
 
@@ -191,8 +193,9 @@ class SoleSurvivorTest {
                             cluster.host("n1").shards().find(ShardId.METADATA).orElseThrow());
                     Awaitility.await()
                             .atMost(LocalCluster.TIMEOUT)
-                            .until(() -> catchThrowable(metadata::groups), failure -> !String.valueOf(failure)
-                                    .contains("try again"));
+                            .until(
+                                    () -> catchThrowable(metadata::groups),
+                                    failure -> !String.valueOf(failure).contains("try again"));
                     assertThatThrownBy(metadata::groups)
                             .as("no sweep of chunks yet")
                             .hasMessageContaining("may lack shards");

@@ -114,10 +114,11 @@ class SqliteShardTest {
         admin.typed().createShard(SHARD, SqliteRows.NAME, LossScenario.ids("n1 n2 n3"), 3);
         try (QuorateClient hasty =
                 QuorateClient.create(ClientConfig.of(nodes.address("n1")).withTimeout(Duration.ofSeconds(2)))) {
-            await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(hasty.shard(SHARD)
-                            .appendAndWait(Bytes.utf8("early"))
-                            .toString())
-                    .contains("quorate shards upgrade db"));
+            await().atMost(LocalCluster.TIMEOUT)
+                    .untilAsserted(() -> assertThat(hasty.shard(SHARD)
+                                    .appendAndWait(Bytes.utf8("early"))
+                                    .toString())
+                            .contains("quorate shards upgrade db"));
         }
         admin.removePeer(SHARD, new NodeId("n3"));
         await().atMost(LocalCluster.TIMEOUT)

@@ -85,12 +85,13 @@ class TwoSurvivorsTest {
         cluster.put(shard, KEYS, KEYS + 1, "n2");
         cluster.assertHas(shard, KEYS + 1);
         assertThat(cluster.members(shard)).isEqualTo(members);
-        Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                        cluster.admin.typed().digests(shard).values().stream()
+        Awaitility.await()
+                .atMost(LocalCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(cluster.admin.typed().digests(shard).values().stream()
                                 .map(digest -> digest.reply().orElseThrow())
                                 .map(digest -> digest.lsn() + " " + digest.sha256())
                                 .distinct())
-                .hasSize(1));
+                        .hasSize(1));
     }
 
     @ParameterizedTest

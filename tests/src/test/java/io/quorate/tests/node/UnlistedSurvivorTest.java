@@ -215,9 +215,10 @@ class UnlistedSurvivorTest {
         assertThat(seed.authority().problems()).isEmpty();
         letTheLostMetadataRemove(raft);
         try (QuorateClient client = cluster.nodes.client()) {
-            assertThat(kept).allMatch(shard -> KvClient.of(client.shard(shard))
-                    .get(Bytes.utf8("k0"))
-                    .isPresent());
+            assertThat(kept)
+                    .allMatch(shard -> KvClient.of(client.shard(shard))
+                            .get(Bytes.utf8("k0"))
+                            .isPresent());
         }
     }
 
@@ -274,9 +275,10 @@ class UnlistedSurvivorTest {
     private static void assertUnfinished(ShardHost host) {
         assertThat(host.authority().problems()).anyMatch(problem -> problem.contains("has not finished"));
         MetadataShard metadata = new MetadataShard(host.find(ShardId.METADATA).orElseThrow());
-        Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThatThrownBy(
-                        metadata::groups, "no sweep of chunks yet")
-                .hasMessageContaining("may lack shards"));
+        Awaitility.await()
+                .atMost(LocalCluster.TIMEOUT)
+                .untilAsserted(() -> assertThatThrownBy(metadata::groups, "no sweep of chunks yet")
+                        .hasMessageContaining("may lack shards"));
     }
 
     private void letTheLostMetadataRemove(ShardId shard) throws IOException {

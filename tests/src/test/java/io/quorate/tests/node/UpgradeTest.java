@@ -71,21 +71,24 @@ class UpgradeTest {
 
     private static void awaitRows(LocalCluster nodes, ShardId shard, String rows) {
         try (QuorateClient client = nodes.client()) {
-            Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(client.shard(shard)
-                            .queryAndWait(Bytes.EMPTY)
-                            .value()
-                            .utf8())
-                    .isEqualTo(rows));
+            Awaitility.await()
+                    .atMost(LocalCluster.TIMEOUT)
+                    .untilAsserted(() -> assertThat(client.shard(shard)
+                                    .queryAndWait(Bytes.EMPTY)
+                                    .value()
+                                    .utf8())
+                            .isEqualTo(rows));
         }
     }
 
     private static void awaitMigrationFindings(ClusterAdmin admin, String... codes) {
-        Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                        admin.typed().status())
-                .flatExtracting(NodeStatus::findings)
-                .extracting(ReportedFinding::code)
-                .filteredOn(code -> code.startsWith("migration_"))
-                .containsExactly(codes));
+        Awaitility.await()
+                .atMost(LocalCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(admin.typed().status())
+                        .flatExtracting(NodeStatus::findings)
+                        .extracting(ReportedFinding::code)
+                        .filteredOn(code -> code.startsWith("migration_"))
+                        .containsExactly(codes));
     }
 
     private static void assertMayPass(LocalCluster nodes, ShardId shard, String why) {
@@ -142,8 +145,9 @@ class UpgradeTest {
                 assertThat(applyVersion(admin, shard)).isEqualTo(1);
                 append(nodes, shard);
                 Upgrade dry = admin.typed().upgradeShard(shard, OptionalInt.of(2), true);
-                assertThat(dry.objections()).singleElement().satisfies(why -> assertThat(why)
-                        .startsWith("n2."));
+                assertThat(dry.objections())
+                        .singleElement()
+                        .satisfies(why -> assertThat(why).startsWith("n2."));
                 assertThatThrownBy(() -> admin.typed().upgradeShard(shard, OptionalInt.of(2), false))
                         .isInstanceOfSatisfying(AdminException.class, refusal -> {
                             assertThat(refusal.error()).isEqualTo("REFUSED");
@@ -224,9 +228,12 @@ class UpgradeTest {
                 nodes.start("n3");
 
                 int level = VersionSupport.FEATURE_LEVELS.newest();
-                Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(List.of(mixed, fresh))
-                        .extracting(shard -> admin.typed().surveyVersions(shard).versions())
-                        .containsExactly(new LogVersions(level, 1), new LogVersions(level, 2)));
+                Awaitility.await()
+                        .atMost(LocalCluster.TIMEOUT)
+                        .untilAsserted(() -> assertThat(List.of(mixed, fresh))
+                                .extracting(shard ->
+                                        admin.typed().surveyVersions(shard).versions())
+                                .containsExactly(new LogVersions(level, 1), new LogVersions(level, 2)));
             }
         }
     }
@@ -302,8 +309,9 @@ class UpgradeTest {
                                 "nodes.register",
                                 registration.put("peer", "n8.0000000000000008"),
                                 LocalCluster.TIMEOUT))
-                        .isInstanceOfSatisfying(AdminException.class, refusal -> assertThat(refusal.error())
-                                .isEqualTo("FEATURE_LEVEL"))
+                        .isInstanceOfSatisfying(
+                                AdminException.class,
+                                refusal -> assertThat(refusal.error()).isEqualTo("FEATURE_LEVEL"))
                         .hasMessageContainingAll("n8 has feature levels 1", "the cluster is at " + featureLevel(admin));
             }
         } finally {

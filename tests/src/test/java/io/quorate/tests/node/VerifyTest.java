@@ -89,9 +89,11 @@ class VerifyTest {
         }
         assertThat(ReplicaComparisons.differing(nodes.data(1))).isEqualTo(3);
         nodes.stop(3);
-        assertThat(nodes.admin.verify()).hasSize(4).allSatisfy(found -> assertThat(found.replicas())
-                .extracting(Replica::result)
-                .containsExactly(Result.EQUAL, Result.EQUAL, Result.NOT_COMPARED));
+        assertThat(nodes.admin.verify())
+                .hasSize(4)
+                .allSatisfy(found -> assertThat(found.replicas())
+                        .extracting(Replica::result)
+                        .containsExactly(Result.EQUAL, Result.EQUAL, Result.NOT_COMPARED));
     }
 
     @Test

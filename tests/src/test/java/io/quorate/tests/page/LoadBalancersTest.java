@@ -138,9 +138,10 @@ class LoadBalancersTest {
             }
         }
         for (String half : List.of("users-2", "users-3")) {
-            eventually().untilAsserted(() -> assertThat(list("/api/v1/shards/" + half))
-                    .isNotEmpty()
-                    .hasSizeLessThan(expected.size()));
+            eventually()
+                    .untilAsserted(() -> assertThat(list("/api/v1/shards/" + half))
+                            .isNotEmpty()
+                            .hasSizeLessThan(expected.size()));
         }
     }
 

@@ -163,8 +163,9 @@ final class AdvisedCommand {
         Set<String> held = new HashSet<>();
         world.shards().forEach(any -> {
             held.addAll(any.files.keySet());
-            any.primary.members(any.name).forEach(member -> member.keys(any.name)
-                    .ifPresent(held::addAll));
+            any.primary
+                    .members(any.name)
+                    .forEach(member -> member.keys(any.name).ifPresent(held::addAll));
         });
         return write -> owed.contains(write)
                 && (subject.shard().isEmpty() || write.shard().equals(subject.shard()))

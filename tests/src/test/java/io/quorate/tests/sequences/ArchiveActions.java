@@ -86,10 +86,11 @@ final class ArchiveActions {
         // A restore is expensive, so the flush gets time first. The slot's own confirmation is always one entry ahead
         // of it.
         long wanted = StandbyActions.lsn(site, shard) - 1;
-        Waiting.until(Waiting.BRIEFLY, () -> ARCHIVED.matcher(
-                        world.run(site, "standby list %s", shard).text())
-                .results()
-                .anyMatch(match -> Long.parseLong(match.group(1)) >= wanted));
+        Waiting.until(
+                Waiting.BRIEFLY,
+                () -> ARCHIVED.matcher(world.run(site, "standby list %s", shard).text())
+                        .results()
+                        .anyMatch(match -> Long.parseLong(match.group(1)) >= wanted));
         if (!restoreArchive(world, shard, COPY, 1).mayHaveChanged()) {
             return Set.of();
         }

@@ -104,10 +104,12 @@ final class BackupActions {
     static boolean schedule(World world, Site site, Path place) {
         boolean complete = world.run(site, "backup schedule %s --every 24h --keep 2", place)
                         .ok()
-                && Waiting.until(Waiting.LIMIT, () -> world.run(site, "backup schedule --json")
-                        .json()
-                        .at("/schedule/lastComplete")
-                        .isTextual());
+                && Waiting.until(
+                        Waiting.LIMIT,
+                        () -> world.run(site, "backup schedule --json")
+                                .json()
+                                .at("/schedule/lastComplete")
+                                .isTextual());
         if (!complete) {
             world.run(site, "backup schedule --remove");
         }
@@ -149,8 +151,9 @@ final class BackupActions {
         missing.removeAll(LossChecks.scan(site, name, shard.application));
         RuleViolation.check(missing.isEmpty(), Rule.NO_SILENT_LOSS, () -> "the copy of " + shard + " lacks " + missing);
         RuleViolation.check(
-                Waiting.until(Waiting.LIMIT, () -> world.run(site, "shards remove %s --yes", name)
-                        .ok()),
+                Waiting.until(
+                        Waiting.LIMIT,
+                        () -> world.run(site, "shards remove %s --yes", name).ok()),
                 Rule.THERE_IS_A_WAY_ON,
                 () -> "the copy of " + shard + " cannot be removed");
     }

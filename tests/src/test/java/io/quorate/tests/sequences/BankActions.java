@@ -128,8 +128,9 @@ final class BankActions {
                         bank.shards().stream()
                                 .filter(shard -> site.members(shard).size() == 3),
                         shard -> site.members(shard).stream()
-                                .filter(survivor -> site.shards().noneMatch(other -> others(site, shard, survivor)
-                                        .containsAll(site.members(other))))));
+                                .filter(survivor -> site.shards()
+                                        .noneMatch(other ->
+                                                others(site, shard, survivor).containsAll(site.members(other))))));
     }
 
     private static List<Machine> others(Site site, String shard, Machine survivor) {

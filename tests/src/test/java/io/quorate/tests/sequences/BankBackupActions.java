@@ -75,8 +75,10 @@ final class BankBackupActions {
         } else {
             BankActions.split(world, bank, step.argument(1));
         }
-        Waiting.until(Waiting.LIMIT, () -> Set.of("done", "aborted", "failed")
-                .contains(HandOverActions.stateOf(world, bank.site, operation)));
+        Waiting.until(
+                Waiting.LIMIT,
+                () -> Set.of("done", "aborted", "failed")
+                        .contains(HandOverActions.stateOf(world, bank.site, operation)));
         if (!HandOverActions.stateOf(world, bank.site, operation).equals("done")) {
             BankActions.insist(world, bank.site, "backup create %s", place);
         }

@@ -69,9 +69,11 @@ final class BankChecks {
         AtomicReference<Optional<Books>> last = new AtomicReference<>(Optional.empty());
         try (QuorateClient client =
                 QuorateClient.create(ClientConfig.of(site.seeds().split(",")))) {
-            Waiting.until(Waiting.LIMIT, () -> last.updateAndGet(old -> read(world, site, client))
-                    .filter(books -> books.unexplained().isEmpty())
-                    .isPresent());
+            Waiting.until(
+                    Waiting.LIMIT,
+                    () -> last.updateAndGet(old -> read(world, site, client))
+                            .filter(books -> books.unexplained().isEmpty())
+                            .isPresent());
         }
         require(last.get().isPresent(), "the messages at " + site + " do not drain, or the books cannot be read");
         Books books = last.get().get();

@@ -141,7 +141,8 @@ final class ClusterActions {
 
     private static Stream<String> placements(World world) {
         return Choices.pairs(
-                Stream.of("raft", "paxos", "gossip", "gossip"), engine -> Choices.subsets(world.main.working(), 3)
+                Stream.of("raft", "paxos", "gossip", "gossip"),
+                engine -> Choices.subsets(world.main.working(), 3)
                         .flatMap(nodes -> Collections.nCopies(1 << 2 * (nodes.split(",").length - 1), nodes)
                                 .stream())); // Larger shards are likelier.
     }
@@ -281,14 +282,20 @@ final class ClusterActions {
     }
 
     private static Stream<String> drainable(World world) {
-        return Choices.when(world.main.servesAll(), world.main.listed().filter(machine -> shardsOn(world, machine)
-                .allMatch(shard -> newcomers(world, shard).anyMatch(world.main::works))));
+        return Choices.when(
+                world.main.servesAll(),
+                world.main
+                        .listed()
+                        .filter(machine -> shardsOn(world, machine)
+                                .allMatch(shard -> newcomers(world, shard).anyMatch(world.main::works))));
     }
 
     private static Stream<String> unused(World world) {
-        return Choices.when(world.main.serves(Site.META), world.main.listed().filter(machine -> shardsOn(world, machine)
-                .findAny()
-                .isEmpty()));
+        return Choices.when(
+                world.main.serves(Site.META),
+                world.main
+                        .listed()
+                        .filter(machine -> shardsOn(world, machine).findAny().isEmpty()));
     }
 
     /** Returns each way to lose half or more of the metadata's members, but not the last running node. */
@@ -335,8 +342,9 @@ final class ClusterActions {
         Site site = world.siteOf(lost.get(0));
         lost.stream().filter(Machine::isUp).forEach(world::stop);
         Set<String> surviving = new HashSet<>();
-        world.shards().forEach(shard -> site.members(shard.name)
-                .forEach(member -> member.keys(shard.name).ifPresent(surviving::addAll)));
+        world.shards()
+                .forEach(shard -> site.members(shard.name)
+                        .forEach(member -> member.keys(shard.name).ifPresent(surviving::addAll)));
         List<String> affected =
                 site.shards().filter(shard -> !site.hasQuorum(shard)).toList();
         Set<WriteLedger.Write> before = Set.copyOf(world.ledger.owed());

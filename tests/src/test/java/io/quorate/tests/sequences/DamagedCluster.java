@@ -114,11 +114,11 @@ final class DamagedCluster implements AutoCloseable {
     void awaitKeys(int replicas) {
         await().atMost(Waiting.LIMIT).untilAsserted(() -> {
             nodes.forEach(Machine::refresh);
-            acknowledged.forEach(
-                    (shard, written) -> assertThat(nodes.stream().flatMap(node -> node.keys(shard).stream()))
-                            .as(shard)
-                            .hasSizeGreaterThanOrEqualTo(replicas)
-                            .containsOnly(written));
+            acknowledged.forEach((shard, written) -> assertThat(
+                            nodes.stream().flatMap(node -> node.keys(shard).stream()))
+                    .as(shard)
+                    .hasSizeGreaterThanOrEqualTo(replicas)
+                    .containsOnly(written));
         });
     }
 

@@ -79,9 +79,10 @@ class DamagedFilesTest {
         cluster.run("verify");
         assertThat(cluster.run("repair --scrub")).contains("nothing needs a repair");
         try (ClusterAdmin admin = cluster.admin()) {
-            cluster.shards.values().forEach(shard -> assertThat(
-                            admin.members(shard.shard()).peers())
-                    .containsExactlyInAnyOrderElementsOf(shard.peers()));
+            cluster.shards
+                    .values()
+                    .forEach(shard -> assertThat(admin.members(shard.shard()).peers())
+                            .containsExactlyInAnyOrderElementsOf(shard.peers()));
         }
         for (String kind : List.of(
                 "log_#-#",

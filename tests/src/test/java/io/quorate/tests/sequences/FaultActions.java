@@ -11,8 +11,11 @@ import java.util.stream.Stream;
 final class FaultActions {
     static final List<Action> ALL = List.of(
             new Action(
-                    "stop", Feature.BASIC, 8, FaultActions::stoppable, (world, step) -> world.machines(step.argument(0))
-                            .forEach(world::stopInOrder)),
+                    "stop",
+                    Feature.BASIC,
+                    8,
+                    FaultActions::stoppable,
+                    (world, step) -> world.machines(step.argument(0)).forEach(world::stopInOrder)),
             new Action(
                     "start",
                     Feature.BASIC,
@@ -110,8 +113,11 @@ final class FaultActions {
 
     /** Returns the machines without whose disks the cluster still has an intact copy of its metadata. */
     static Stream<Machine> dispensable(World world) {
-        return world.main.listed().filter(world.main::isOwn).filter(machine -> world.main.members(Site.META).stream()
-                .anyMatch(other -> other != machine && !other.damaged && world.main.isOwn(other)));
+        return world.main
+                .listed()
+                .filter(world.main::isOwn)
+                .filter(machine -> world.main.members(Site.META).stream()
+                        .anyMatch(other -> other != machine && !other.damaged && world.main.isOwn(other)));
     }
 
     private static Path imageOf(Machine machine) {

@@ -100,9 +100,11 @@ final class FencingChecks {
         Site former = world.secondary(shard);
         if (shard.primary.serves(shard.name) && former.serves(shard.name) && !former.isStandby(shard.name)) {
             RuleViolation.check(
-                    Waiting.until(Waiting.GRACE, () -> world.writers
-                            .probe(former, former.seeds(), shard.name)
-                            .isEmpty()),
+                    Waiting.until(
+                            Waiting.GRACE,
+                            () -> world.writers
+                                    .probe(former, former.seeds(), shard.name)
+                                    .isEmpty()),
                     Rule.ONE_WRITABLE_SIDE,
                     () -> "site " + former + " takes writes to " + shard + " beside its promoted standby");
         }

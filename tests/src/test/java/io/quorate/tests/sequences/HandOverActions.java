@@ -106,8 +106,9 @@ final class HandOverActions {
         boolean aborted = world.run(site, "%s --abort", command).ok() && !hasFinishedByItself(world, site, repeated);
         RuleViolation.check(
                 aborted
-                        || Waiting.until(Waiting.LIMIT, () -> world.run(site, "%s --yes", command)
-                                .ok()),
+                        || Waiting.until(
+                                Waiting.LIMIT,
+                                () -> world.run(site, "%s --yes", command).ok()),
                 Rule.THERE_IS_A_WAY_ON,
                 () -> "'" + command + "' can be neither finished nor aborted");
         return !aborted;

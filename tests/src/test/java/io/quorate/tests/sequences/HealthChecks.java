@@ -26,10 +26,12 @@ final class HealthChecks {
             if (healthy[0]) {
                 world.writers.pause();
                 world.sites().forEach(Site::refresh);
-                world.shards().forEach(shard -> defect(world, shard, markers)
-                        .ifPresent(defect -> defects.add(shard + ": " + defect)));
-                world.sites().forEach(site -> site.shards()
-                        .forEach(shard -> site.missingVoters(shard).ifPresent(defects::add)));
+                world.shards()
+                        .forEach(shard ->
+                                defect(world, shard, markers).ifPresent(defect -> defects.add(shard + ": " + defect)));
+                world.sites()
+                        .forEach(site -> site.shards()
+                                .forEach(shard -> site.missingVoters(shard).ifPresent(defects::add)));
                 if (defects.isEmpty()) {
                     world.sites()
                             .map(site -> world.run(site, "verify"))

@@ -59,13 +59,12 @@ final class RepairActions {
     private static List<Path> files(World world, Machine machine, String shard, String part) {
         Site.Placement placed = world.main.placement(shard).orElseThrow();
         String own = "(raft|engines|checkpoints)/.*" + placed.group() + ".*";
-        String pattern =
-                switch (part) {
-                    case LOG -> placed.engine().equals("paxos") ? "engines/paxos/.*wal" : own + "(/log_.*|wal)";
-                    case "vote" -> own + "quorate-vote";
-                    case CHECKPOINT -> own + "(sst|rows)";
-                    default -> "shards/" + shard + ".shard";
-                };
+        String pattern = switch (part) {
+            case LOG -> placed.engine().equals("paxos") ? "engines/paxos/.*wal" : own + "(/log_.*|wal)";
+            case "vote" -> own + "quorate-vote";
+            case CHECKPOINT -> own + "(sst|rows)";
+            default -> "shards/" + shard + ".shard";
+        };
         return Disk.tree(machine.directory)
                 .filter(file -> Files.isRegularFile(file)
                         && machine.directory.relativize(file).toString().matches(pattern))

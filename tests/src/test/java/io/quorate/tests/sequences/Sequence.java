@@ -59,9 +59,11 @@ final class Sequence {
     }
 
     private static Result scripted(long seed, ScriptedGenerator generator) {
-        return run("seed" + seed, sequence -> Stream.generate(() -> generator.next(sequence.world))
-                .takeWhile(Optional::isPresent)
-                .forEachOrdered(step -> sequence.perform(step.get())));
+        return run(
+                "seed" + seed,
+                sequence -> Stream.generate(() -> generator.next(sequence.world))
+                        .takeWhile(Optional::isPresent)
+                        .forEachOrdered(step -> sequence.perform(step.get())));
     }
 
     private static Result drawn(long seed, int actions) {

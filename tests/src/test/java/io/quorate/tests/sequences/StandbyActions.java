@@ -184,11 +184,14 @@ final class StandbyActions {
                 || !world.run(shard.primary, "standby demote %s --yes", shard).mayHaveChanged()) {
             return;
         }
-        boolean level = Waiting.until(Waiting.BRIEFLY, () -> world.run(shard.primary, "standby list %s", shard)
-                .text()
-                .lines()
-                .anyMatch(line ->
-                        line.startsWith("standby") && line.contains(" 0 entries behind") && !line.contains("PROBLEM")));
+        boolean level = Waiting.until(
+                Waiting.BRIEFLY,
+                () -> world.run(shard.primary, "standby list %s", shard)
+                        .text()
+                        .lines()
+                        .anyMatch(line -> line.startsWith("standby")
+                                && line.contains(" 0 entries behind")
+                                && !line.contains("PROBLEM")));
         if (level && takeOver(world, shard, true).isPresent()) {
             attach(world, shard);
         } else {
@@ -233,9 +236,11 @@ final class StandbyActions {
                 && world.run(other, "standby promote %s --yes", shard).ok()
                 && world.run(shard.primary, "standby attach %s %s", shard, other.addresses())
                         .ok()) {
-            Waiting.until(Waiting.BRIEFLY, () -> world.run(shard.primary, "standby list %s", shard)
-                    .text()
-                    .contains("PROBLEM"));
+            Waiting.until(
+                    Waiting.BRIEFLY,
+                    () -> world.run(shard.primary, "standby list %s", shard)
+                            .text()
+                            .contains("PROBLEM"));
             shard.primary.refresh();
             RuleViolation.check(
                     !shard.primary.isStandby(shard.name),

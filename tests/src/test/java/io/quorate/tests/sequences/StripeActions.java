@@ -27,8 +27,10 @@ final class StripeActions {
                     Feature.STRIPES,
                     4,
                     world -> Choices.when(
-                            world.main.isWhole(), world.main.working().filter(machine -> !chunks(machine)
-                                    .isEmpty())),
+                            world.main.isWhole(),
+                            world.main
+                                    .working()
+                                    .filter(machine -> !chunks(machine).isEmpty())),
                     (world, step) -> rot(world, world.machine(step.argument(0)))));
 
     private static final int FILE_BYTES = 20_000;

@@ -89,10 +89,12 @@ class BackfillTest {
                     return null;
                 })
                 .command(Delete.class, (it, state) -> state.delete(ITEMS, new Key(it.shop(), it.id())))
-                .command(Raise.class, (it, state) -> state.list(ITEMS.where(it.shop())).stream()
-                        .map(old -> new Item(old.shop(), old.id(), old.cents() + 1, old.total(), old.trail()))
-                        .map(raised -> state.put(ITEMS, raised).total().orElse(-1))
-                        .toList())
+                .command(
+                        Raise.class,
+                        (it, state) -> state.list(ITEMS.where(it.shop())).stream()
+                                .map(old -> new Item(old.shop(), old.id(), old.cents() + 1, old.total(), old.trail()))
+                                .map(raised -> state.put(ITEMS, raised).total().orElse(-1))
+                                .toList())
                 .query(All.class, (it, state) -> state.list(ITEMS.where(it.shop())))
                 .query(ByTotal.class, (it, state) -> state.list(BY_TOTAL.where(it.shop(), it.total())))
                 .version(2)

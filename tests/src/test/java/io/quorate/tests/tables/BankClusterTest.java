@@ -70,11 +70,14 @@ class BankClusterTest {
         assertThat(Files.readAllLines(BankJar.EXAMPLE.resolve("java/com/example/bank/Bank.java")))
                 .hasSizeLessThanOrEqualTo(100);
         String first = BankJar.build(directory, "first", source -> source);
-        String second = BankJar.build(directory, "second", source -> source.replace(
-                        "String from, long cents) implements Call<Boolean>",
-                        "String from, long cents, int priority) implements Call<Boolean>")
-                .replace("from.name(), transfer.cents())", "from.name(), transfer.cents(), 1)")
-                .replace(".build()", ".version(2).added(Credit.class, \"priority\").build()"));
+        String second = BankJar.build(
+                directory,
+                "second",
+                source -> source.replace(
+                                "String from, long cents) implements Call<Boolean>",
+                                "String from, long cents, int priority) implements Call<Boolean>")
+                        .replace("from.name(), transfer.cents())", "from.name(), transfer.cents(), 1)")
+                        .replace(".build()", ".version(2).added(Credit.class, \"priority\").build()"));
         List<String> jvm = List.of("-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
         try (NodeProcesses nodes =
                         new NodeProcesses(ProcessCluster.open(directory.resolve("nodes"), false), NODES, jvm, "");
@@ -217,9 +220,10 @@ class BankClusterTest {
     }
 
     private static void assertAccepted(AppendOutcome outcome) {
-        assertThat(outcome).isInstanceOfSatisfying(AppendOutcome.Committed.class, done -> assertThat(
-                        done.result().refused())
-                .isFalse());
+        assertThat(outcome)
+                .isInstanceOfSatisfying(
+                        AppendOutcome.Committed.class,
+                        done -> assertThat(done.result().refused()).isFalse());
     }
 
     private long pending() {
@@ -232,13 +236,15 @@ class BankClusterTest {
     private Map<String, Long> balances() {
         Map<String, Long> balances = new TreeMap<>();
         Bytes query = new Reserved.ReadRows("accounts", Bytes.EMPTY, Optional.empty(), 100).encode();
-        route.queryAllAndWait(query).values().forEach(answer -> Reserved.RawPage.CODEC
-                .decode(answer.value())
-                .rows()
-                .forEach(row -> {
-                    TupleReader account = new TupleReader(row.row());
-                    balances.put(account.string(), account.integer());
-                }));
+        route.queryAllAndWait(query)
+                .values()
+                .forEach(answer -> Reserved.RawPage.CODEC
+                        .decode(answer.value())
+                        .rows()
+                        .forEach(row -> {
+                            TupleReader account = new TupleReader(row.row());
+                            balances.put(account.string(), account.integer());
+                        }));
         return balances;
     }
 }

@@ -194,8 +194,9 @@ class CallFormsTest {
                     SCHEMA.encode(new Read("a")),
                     Bytes.EMPTY)) {
                 assertThat(shard.append(new EncodedCall(0, false, inner).encode(), KEY))
-                        .isInstanceOfSatisfying(AppendOutcome.Rejected.class, rejected -> assertThat(rejected.reason())
-                                .isEqualTo(RejectReason.INVALID));
+                        .isInstanceOfSatisfying(
+                                AppendOutcome.Rejected.class,
+                                rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.INVALID));
             }
         }
     }

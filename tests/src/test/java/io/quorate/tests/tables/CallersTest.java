@@ -57,9 +57,11 @@ class CallersTest {
                 return null;
             })
             .timer(Return.class, (it, state) -> enter(it.room(), state))
-            .query(Visitors.class, (it, state) -> state.list(VISITS.where(it.room())).stream()
-                    .map(Visit::caller)
-                    .toList())
+            .query(
+                    Visitors.class,
+                    (it, state) -> state.list(VISITS.where(it.room())).stream()
+                            .map(Visit::caller)
+                            .toList())
             .query(WhoAmI.class, (it, state) -> describe(state))
             .queryAll(WhoAreWe.class, (it, state) -> describe(state), (one, other) -> one + "+" + other)
             .build();

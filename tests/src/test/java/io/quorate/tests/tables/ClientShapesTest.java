@@ -188,8 +188,10 @@ class ClientShapesTest {
         slow.mayAnswer.completeExceptionally(new ReadUnavailableException(RejectReason.UNAVAILABLE, "no leader"));
         TableClient client = TableClient.of(Old.SCHEMA, slow);
         assertThatThrownBy(() -> client.call(PAY))
-                .isInstanceOfSatisfying(NoResultException.class, failure -> assertThat(failure.outcome())
-                        .isEqualTo(new Rejected(RejectReason.UNAVAILABLE, "no leader")));
+                .isInstanceOfSatisfying(
+                        NoResultException.class,
+                        failure -> assertThat(failure.outcome())
+                                .isEqualTo(new Rejected(RejectReason.UNAVAILABLE, "no leader")));
         assertThatThrownBy(client.callAsync(PAY)::join).hasCauseInstanceOf(NoResultException.class);
         assertThat(shard.state()).isEmpty();
     }

@@ -74,7 +74,8 @@ final class DrivenShards implements TableShards {
         if (command.length() > maxCommandBytes) {
             return CompletableFuture.completedFuture(new AppendOutcome.Rejected(RejectReason.TOO_LARGE, "too large"));
         }
-        return CompletableFuture.completedFuture(beforeAppend.apply(++appends).orElseGet(() -> owner(routingKeys.get(0))
-                .append(command)));
+        return CompletableFuture.completedFuture(beforeAppend
+                .apply(++appends)
+                .orElseGet(() -> owner(routingKeys.get(0)).append(command)));
     }
 }

@@ -57,8 +57,9 @@ class ForeignKeysTest {
 
     private static void assertNames(String request, ApplicationCheck check) {
         assertThatThrownBy(check::check)
-                .isInstanceOfSatisfying(CheckFailedError.class, error -> assertThat(error.finding())
-                        .isEqualTo(Finding.KEY_NOT_NAMED))
+                .isInstanceOfSatisfying(
+                        CheckFailedError.class,
+                        error -> assertThat(error.finding()).isEqualTo(Finding.KEY_NOT_NAMED))
                 .hasMessageContaining("the handler of " + request);
         assertThat(check.without(Finding.KEY_NOT_NAMED).check().histories()).isEqualTo(4);
     }

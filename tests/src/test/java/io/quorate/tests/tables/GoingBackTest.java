@@ -110,13 +110,18 @@ class GoingBackTest {
 
     private Set<String> listed() {
         Set<String> texts = new TreeSet<>();
-        route.shards.values().forEach(shard -> shard.ledger().losses().forEach(loss -> RawPage.CODEC
-                .decode(shard.query(new ReadLost(loss.id(), Optional.empty()).encode()))
-                .rows()
-                .forEach(row -> texts.add(
-                        ((Arrive) SCHEMA.decode(Message.CODEC.decode(row.row()).request())
-                                        .orElseThrow())
-                                .text()))));
+        route.shards
+                .values()
+                .forEach(shard -> shard.ledger()
+                        .losses()
+                        .forEach(loss -> RawPage.CODEC
+                                .decode(shard.query(new ReadLost(loss.id(), Optional.empty()).encode()))
+                                .rows()
+                                .forEach(row -> texts.add(((Arrive) SCHEMA.decode(Message.CODEC
+                                                        .decode(row.row())
+                                                        .request())
+                                                .orElseThrow())
+                                        .text()))));
         return texts;
     }
 

@@ -42,8 +42,9 @@ class HandlerFailureMetricTest {
                     .orElseThrow()
                     .metrics()
                     .getGauges((name, gauge) -> name.contains("handler.failures.total"));
-            assertThat(gauges.values()).singleElement().satisfies(gauge -> assertThat(gauge.getValue())
-                    .isEqualTo(1L));
+            assertThat(gauges.values())
+                    .singleElement()
+                    .satisfies(gauge -> assertThat(gauge.getValue()).isEqualTo(1L));
         }
     }
 }

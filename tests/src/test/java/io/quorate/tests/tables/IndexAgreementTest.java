@@ -135,16 +135,15 @@ class IndexAgreementTest {
                 "code " + random.nextInt(6),
                 random.nextInt(4) > 0 ? longText : "",
                 random.nextInt(5) == 0 ? Optional.of(random.nextLong(3)) : Optional.empty());
-        Request<?> request =
-                switch (random.nextInt(16)) {
-                    case 0 -> new Library.Remove(branch, number);
-                    case 1 -> new Library.RemoveBy(branch, author);
-                    case 2 -> new Library.Move(branch, number, BRANCHES.get(random.nextInt(BRANCHES.size())));
-                    case 3 -> new Library.Lend(branch, number, Duration.ofMinutes(random.nextInt(200)));
-                    case 4 -> new Library.Date(branch, number, random.nextInt(3));
-                    case 5 -> new Library.Announce(branch, List.of("hello"));
-                    default -> new Library.Put(book);
-                };
+        Request<?> request = switch (random.nextInt(16)) {
+            case 0 -> new Library.Remove(branch, number);
+            case 1 -> new Library.RemoveBy(branch, author);
+            case 2 -> new Library.Move(branch, number, BRANCHES.get(random.nextInt(BRANCHES.size())));
+            case 3 -> new Library.Lend(branch, number, Duration.ofMinutes(random.nextInt(200)));
+            case 4 -> new Library.Date(branch, number, random.nextInt(3));
+            case 5 -> new Library.Announce(branch, List.of("hello"));
+            default -> new Library.Put(book);
+        };
         Bytes command = random.nextInt(10) == 0
                 ? new Reserved.Insert("books", List.of(BOOKS.encode(book))).encode()
                 : Library.SCHEMA.encode(request);

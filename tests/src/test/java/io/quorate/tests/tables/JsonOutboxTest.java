@@ -96,9 +96,10 @@ class JsonOutboxTest {
         List<List<Received>> batches =
                 IntStream.range(0, 6).mapToObj(turn -> receive(notices)).toList();
 
-        assertThat(batches).allSatisfy(batch -> assertThat(batch)
-                .extracting(event -> event.key().position())
-                .isEqualTo(IntStream.range(0, 256).boxed().toList()));
+        assertThat(batches)
+                .allSatisfy(batch -> assertThat(batch)
+                        .extracting(event -> event.key().position())
+                        .isEqualTo(IntStream.range(0, 256).boxed().toList()));
         assertThat(batches)
                 .extracting(batch -> batch.get(0).key().key())
                 .containsExactlyInAnyOrder("a", "y", "b", "y", "a", "y");

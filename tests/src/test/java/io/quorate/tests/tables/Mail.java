@@ -42,9 +42,11 @@ public final class Mail extends TableApplication {
                 .command(Post.class, Mail::post)
                 .message(Arrive.class, Mail::arrive)
                 .timer(Remind.class, (it, state) -> post(new Post(it.to(), it.from(), List.of("reminder")), state))
-                .queryAll(Letters.class, (it, state) -> state.list(LETTERS.all()), (some, more) -> Stream.concat(
-                                some.stream(), more.stream())
-                        .toList())
+                .queryAll(
+                        Letters.class,
+                        (it, state) -> state.list(LETTERS.all()),
+                        (some, more) ->
+                                Stream.concat(some.stream(), more.stream()).toList())
                 .version(2)
                 .added(Arrive.class, "urgent")
                 .index(BY_TEXT);

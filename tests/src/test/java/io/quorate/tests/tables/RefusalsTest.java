@@ -63,9 +63,11 @@ class RefusalsTest {
     static final Schema SCHEMA = Schema.builder("shelf", Call.class)
             .table(ITEMS)
             .command(Add.class, RefusalsTest::add)
-            .query(Browse.class, (it, state) -> state.page(ITEMS.where(it.name()), Optional.empty(), it.limit())
-                    .rows()
-                    .size())
+            .query(
+                    Browse.class,
+                    (it, state) -> state.page(ITEMS.where(it.name()), Optional.empty(), it.limit())
+                            .rows()
+                            .size())
             .version(2)
             .refuseOnException()
             .refusalCodes()
@@ -206,11 +208,13 @@ class RefusalsTest {
                 .build();
         try (ShardDriver driver = ShardDriver.of(() -> new TableApplication(alarms), 1)) {
             driver.apply(alarms.encode(new Wind("tea")));
-            assertThat(driver.advanceTime(Duration.ofMinutes(6))).hasSize(2).allMatch(it -> it.result()
-                    .refused());
+            assertThat(driver.advanceTime(Duration.ofMinutes(6)))
+                    .hasSize(2)
+                    .allMatch(it -> it.result().refused());
             driver.upgrade(2);
-            assertThat(driver.advanceTime(Duration.ofHours(1))).hasSize(1).noneMatch(it -> it.result()
-                    .refused());
+            assertThat(driver.advanceTime(Duration.ofHours(1)))
+                    .hasSize(1)
+                    .noneMatch(it -> it.result().refused());
         }
     }
 

@@ -66,8 +66,10 @@ class RowsTest {
         return Schema.builder("theatre", Call.class)
                 .table(SEATS)
                 .index(SEATS.uniqueIndex("by-guest", "show", "guest"))
-                .query(Taken.class, (ask, state) -> state.get(SEATS, new SeatKey(ask.show(), ask.number()))
-                        .isPresent());
+                .query(
+                        Taken.class,
+                        (ask, state) -> state.get(SEATS, new SeatKey(ask.show(), ask.number()))
+                                .isPresent());
     }
 
     private static ShardDriver drive(Schema schema) {

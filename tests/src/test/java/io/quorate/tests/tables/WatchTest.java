@@ -52,9 +52,11 @@ class WatchTest {
     private static final Schema SCHEMA = Schema.builder("scores", Call.class)
             .table(SCORES)
             .command(Put.class, (it, state) -> state.put(SCORES, new Score(it.name(), it.points())))
-            .query(Points.class, (it, state) -> state.get(SCORES, new Name(it.name()))
-                    .orElseThrow(() -> new Refusal("unknown", "there is no such score"))
-                    .points())
+            .query(
+                    Points.class,
+                    (it, state) -> state.get(SCORES, new Name(it.name()))
+                            .orElseThrow(() -> new Refusal("unknown", "there is no such score"))
+                            .points())
             .queryAll(
                     Sum.class,
                     (it, state) -> state.list(SCORES.all()).stream()
@@ -165,8 +167,9 @@ class WatchTest {
         answer(WaitQuery.Outcome.FULL);
         assertThatThrownBy(refused::join)
                 .cause()
-                .isInstanceOfSatisfying(ReadUnavailableException.class, e -> assertThat(e.reason())
-                        .isEqualTo(RejectReason.QUEUE_FULL));
+                .isInstanceOfSatisfying(
+                        ReadUnavailableException.class,
+                        e -> assertThat(e.reason()).isEqualTo(RejectReason.QUEUE_FULL));
 
         CompletableFuture<Long> admitted = sum.nextAsync();
         answer(WaitQuery.Outcome.UNCHANGED);

@@ -48,15 +48,14 @@ public record Redundancy(Level level, int data, int copies, int parity) {
 
     public Redundancy {
         boolean mirrored = copies >= 2 && parity == 0;
-        boolean valid =
-                switch (level) {
-                    case RAID0 -> data >= 2 && copies == 1 && parity == 0;
-                    case RAID1 -> data == 1 && mirrored;
-                    case RAID10 -> data >= 2 && mirrored;
-                    case RAID5 -> data >= 2 && copies == 1 && parity == 1;
-                    case RAID6 -> data >= 2 && copies == 1 && parity == 2;
-                    case RS -> data >= 2 && copies == 1 && parity >= 1;
-                };
+        boolean valid = switch (level) {
+            case RAID0 -> data >= 2 && copies == 1 && parity == 0;
+            case RAID1 -> data == 1 && mirrored;
+            case RAID10 -> data >= 2 && mirrored;
+            case RAID5 -> data >= 2 && copies == 1 && parity == 1;
+            case RAID6 -> data >= 2 && copies == 1 && parity == 2;
+            case RS -> data >= 2 && copies == 1 && parity >= 1;
+        };
         if (!valid) {
             throw new IllegalArgumentException(
                     level + " is written " + level.form + ", K and COPIES from 2, M from 1; not with " + data

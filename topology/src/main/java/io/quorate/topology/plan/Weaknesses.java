@@ -26,8 +26,9 @@ public final class Weaknesses {
     /** Returns those of all shards, each after its shard's name. */
     public static List<String> of(Topology topology) {
         List<String> found = new ArrayList<>();
-        topology.shards().forEach((shard, form) -> of(form, topology)
-                .forEach(line -> found.add("shard " + shard + ": " + line)));
+        topology.shards()
+                .forEach(
+                        (shard, form) -> of(form, topology).forEach(line -> found.add("shard " + shard + ": " + line)));
         return found;
     }
 

@@ -21,8 +21,9 @@ public record SendingRoutes(ShardId shard, Map<String, Route> byName) {
 
     /** Returns the route of the shard's messages; empty if it has none, or several that disagree. */
     public Optional<Route> route() {
-        return byName.values().stream().findFirst().filter(first -> byName.values().stream()
-                .allMatch(other -> agree(first, other)));
+        return byName.values().stream()
+                .findFirst()
+                .filter(first -> byName.values().stream().allMatch(other -> agree(first, other)));
     }
 
     public boolean isAmbiguous() {

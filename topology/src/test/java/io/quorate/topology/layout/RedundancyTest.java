@@ -39,9 +39,10 @@ class RedundancyTest {
     @Test
     void everyRedundancyIsReadBackAsWritten() {
         List<Redundancy> all = Layouts.upTo(40);
-        assertThat(all).hasSizeGreaterThan(500).allSatisfy(redundancy -> assertThat(
-                        Redundancy.parse(redundancy.toString()))
-                .isEqualTo(redundancy));
+        assertThat(all)
+                .hasSizeGreaterThan(500)
+                .allSatisfy(redundancy ->
+                        assertThat(Redundancy.parse(redundancy.toString())).isEqualTo(redundancy));
     }
 
     /** Over all sets of chunks: what may be lost, and how many chunks are enough to acknowledge, are exact. */

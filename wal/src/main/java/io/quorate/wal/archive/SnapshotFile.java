@@ -91,12 +91,11 @@ public final class SnapshotFile implements ArchiveStore {
     @Override
     public synchronized Bytes get(String name) throws IOException {
         int objects = offsets.length - 2;
-        int number =
-                switch (name) {
-                    case MANIFEST -> objects;
-                    case ORIGIN -> objects - 1;
-                    default -> Integer.parseInt(name.substring(name.lastIndexOf('/') + 1));
-                };
+        int number = switch (name) {
+            case MANIFEST -> objects;
+            case ORIGIN -> objects - 1;
+            default -> Integer.parseInt(name.substring(name.lastIndexOf('/') + 1));
+        };
         if (number > objects) {
             throw new NoSuchFileException(name);
         }

@@ -141,9 +141,10 @@ public record FileList(List<Item> items) {
     public Bytes encode() {
         return new Encoder()
                 .u8(1)
-                .list(items, (out, item) -> out.text16(item.path())
-                        .u64(item.sizeBytes())
-                        .i32(item.crc32c()))
+                .list(
+                        items,
+                        (out, item) ->
+                                out.text16(item.path()).u64(item.sizeBytes()).i32(item.crc32c()))
                 .checksum()
                 .toBytes();
     }

@@ -181,8 +181,9 @@ final class MergeCodec {
     }
 
     private static Encoder writeMap(Encoder out, Map<Bytes, Bytes> map) {
-        return out.list(List.copyOf(map.entrySet()), (to, field) -> to.bytes(field.getKey())
-                .bytes(field.getValue()));
+        return out.list(
+                List.copyOf(map.entrySet()),
+                (to, field) -> to.bytes(field.getKey()).bytes(field.getValue()));
     }
 
     private static SortedMap<Bytes, Bytes> readMap(Decoder in) {

@@ -31,9 +31,12 @@ public record KeyShare(Route division, ShardId half) {
         if (division instanceof HashRing ring) {
             out.flag(true).list(ring.arcs(), (to, owner) -> to.flag(owner.equals(half)));
         } else {
-            out.flag(false).list(((KeyRanges) division).ranges(), (to, range) -> to.text(range.from())
-                    .text(range.to())
-                    .flag(range.shard().equals(half)));
+            out.flag(false)
+                    .list(
+                            ((KeyRanges) division).ranges(),
+                            (to, range) -> to.text(range.from())
+                                    .text(range.to())
+                                    .flag(range.shard().equals(half)));
         }
     }
 

@@ -72,17 +72,20 @@ public record OwnedKeys(List<Rule> rules, Stage stage) {
         }
 
         private boolean ownsAll(Route route, ShardId name) {
-            return routes.stream().anyMatch(own -> route.moves(own).getOrDefault(name, Set.of()).stream()
-                    .allMatch(shard::equals));
+            return routes.stream()
+                    .anyMatch(own -> route.moves(own).getOrDefault(name, Set.of()).stream()
+                            .allMatch(shard::equals));
         }
 
         /** Equal names count as no move, so each side gets names of its own. */
         private boolean overlaps(Rule other) {
             ShardId left = new ShardId("left");
             ShardId right = new ShardId("right");
-            return renamed(left).anyMatch(own -> other.renamed(right)
-                    .anyMatch(route ->
-                            own.moves(route).getOrDefault(left, Set.of()).contains(right)));
+            return renamed(left)
+                    .anyMatch(own -> other.renamed(right)
+                            .anyMatch(route -> own.moves(route)
+                                    .getOrDefault(left, Set.of())
+                                    .contains(right)));
         }
 
         private Stream<Route> renamed(ShardId name) {
@@ -323,9 +326,11 @@ public record OwnedKeys(List<Rule> rules, Stage stage) {
         if (route instanceof HashRing ring) {
             out.flag(true).list(ring.arcs(), (to, owner) -> to.number(indices.get(owner)));
         } else {
-            out.flag(false).list(((KeyRanges) route).ranges(), (to, range) -> to.text(range.from())
-                    .text(range.to())
-                    .number(indices.get(range.shard())));
+            out.flag(false)
+                    .list(
+                            ((KeyRanges) route).ranges(),
+                            (to, range) ->
+                                    to.text(range.from()).text(range.to()).number(indices.get(range.shard())));
         }
     }
 

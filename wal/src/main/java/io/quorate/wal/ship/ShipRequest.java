@@ -51,12 +51,11 @@ public record ShipRequest(ShardId shard, long epoch, long token, Lsn current, Lo
 
     /** Returns the most bytes that decoding the record's payload allocates for decompression. */
     public int uncompressedBytes() {
-        int declared =
-                switch (record.kind()) {
-                    case SHIPPED -> ShippedEntries.declaredBytes(record.payload());
-                    case STATE -> ShippedState.declaredBytes(record.payload());
-                    default -> 0;
-                };
+        int declared = switch (record.kind()) {
+            case SHIPPED -> ShippedEntries.declaredBytes(record.payload());
+            case STATE -> ShippedState.declaredBytes(record.payload());
+            default -> 0;
+        };
         return Math.max(0, declared);
     }
 

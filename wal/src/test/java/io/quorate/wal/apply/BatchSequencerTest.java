@@ -59,8 +59,9 @@ class BatchSequencerTest {
     }
 
     private static void assertRejected(AppendOutcome outcome, RejectReason reason) {
-        assertThat(outcome).isInstanceOfSatisfying(Rejected.class, r -> assertThat(r.reason())
-                .isEqualTo(reason));
+        assertThat(outcome)
+                .isInstanceOfSatisfying(
+                        Rejected.class, r -> assertThat(r.reason()).isEqualTo(reason));
     }
 
     @Test

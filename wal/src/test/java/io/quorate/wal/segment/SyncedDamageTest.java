@@ -38,8 +38,9 @@ class SyncedDamageTest {
     private static void assertRefused(SimulatedDisk damaged, long offset) {
         byte[] before = damaged.contentOf(FILE);
         assertThatThrownBy(() -> SegmentedLog.open(damaged, LogLife.IDENTITY, LogLimits.DEFAULT))
-                .isInstanceOfSatisfying(SegmentDamagedException.class, e -> assertThat(e.offset())
-                        .isEqualTo(offset));
+                .isInstanceOfSatisfying(
+                        SegmentDamagedException.class,
+                        e -> assertThat(e.offset()).isEqualTo(offset));
         assertThat(damaged.contentOf(FILE)).isEqualTo(before);
     }
 

@@ -147,8 +147,9 @@ class StripedObjectsTest {
         assertThat(StripedObjects.Listing.decode(objects.list().encode())).isEqualTo(objects.list());
         assertThat(objects.drainChanges()).isEmpty();
         apply(10, new Delete("b", new Lsn(9)));
-        assertThat(objects.drainChanges()).hasSize(1).allSatisfy((name, stored) -> assertThat(stored)
-                .isEmpty());
+        assertThat(objects.drainChanges())
+                .hasSize(1)
+                .allSatisfy((name, stored) -> assertThat(stored).isEmpty());
         objects.end();
         assertThat(objects.drainChanges().keySet()).containsExactlyInAnyOrder("a", "");
         assertThat(objects.list()).isEqualTo(StripedObjects.Listing.EMPTY);

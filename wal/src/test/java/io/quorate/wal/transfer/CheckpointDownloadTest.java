@@ -195,8 +195,10 @@ class CheckpointDownloadTest {
     @Test
     void aCheckpointArrivesWholeAlthoughItIsDeletedAndAChunkIsGarbledOnce() throws IOException {
         AtomicInteger calls = new AtomicInteger();
-        CheckpointDownload<Described> download =
-                download(GROUP, 40, request -> deliver(request).thenApply(answer -> {
+        CheckpointDownload<Described> download = download(
+                GROUP,
+                40,
+                request -> deliver(request).thenApply(answer -> {
                     try {
                         DurableFiles.deleteTree(root.resolve("checkpoint"));
                     } catch (IOException e) {

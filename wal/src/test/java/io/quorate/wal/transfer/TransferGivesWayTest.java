@@ -108,9 +108,13 @@ class TransferGivesWayTest {
             List<CheckpointDownload<Described>> downloads = List.of(start(receiver, busy), start(receiver, idle));
             bothStarted.complete(null);
 
-            assertThat(downloads).allSatisfy(download -> assertThat(
-                            download.result().join().checkpoint().directory().resolve("b"))
-                    .hasSize(400));
+            assertThat(downloads)
+                    .allSatisfy(download -> assertThat(download.result()
+                                    .join()
+                                    .checkpoint()
+                                    .directory()
+                                    .resolve("b"))
+                            .hasSize(400));
             assertThat(budget.receiving().active()).isZero();
         } finally {
             threads.shutdownNow();

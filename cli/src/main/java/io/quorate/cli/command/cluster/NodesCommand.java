@@ -207,12 +207,11 @@ public final class NodesCommand extends CommandGroup {
         @Override
         public void run() {
             ask(admin -> admin.useNode(node, use));
-            String gets =
-                    switch (use) {
-                        case NORMAL -> "gets chunks as any other";
-                        case SPARE -> "is a spare: it gets chunks from rebuilds only";
-                        case NONE -> "gets no chunks, and what it has will be moved to others";
-                    };
+            String gets = switch (use) {
+                case NORMAL -> "gets chunks as any other";
+                case SPARE -> "is a spare: it gets chunks from rebuilds only";
+                case NONE -> "gets no chunks, and what it has will be moved to others";
+            };
             printResult(Map.of("node", node, "chunks", use.toString()), "node " + node + " " + gets);
         }
     }

@@ -67,10 +67,13 @@ final class ShardsRemoveCommand extends OnCluster implements Runnable {
 
     private Optional<String> lastBackup(ClusterAdmin admin) {
         try {
-            return BackupScheduleAdmin.of(admin).status().map(status -> status.lastComplete()
-                    .map(time -> "the last complete scheduled backup is of " + time.truncatedTo(ChronoUnit.SECONDS)
-                            + ", and lacks any later writes to shard " + shard)
-                    .orElse("the schedule has made no complete backup of shard " + shard));
+            return BackupScheduleAdmin.of(admin)
+                    .status()
+                    .map(status -> status.lastComplete()
+                            .map(time ->
+                                    "the last complete scheduled backup is of " + time.truncatedTo(ChronoUnit.SECONDS)
+                                            + ", and lacks any later writes to shard " + shard)
+                            .orElse("the schedule has made no complete backup of shard " + shard));
         } catch (AdminException schedulesNoBackups) {
             return Optional.empty();
         }

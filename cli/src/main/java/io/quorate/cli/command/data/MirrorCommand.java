@@ -154,19 +154,30 @@ public final class MirrorCommand extends OnOneShard implements Callable<Integer>
 
     /** Returns the target's synchronous standbys that lack the last write. */
     private Set<String> follow(ShardDescriptor from, MirrorSlot slot, ShardId target, Outage outage, Lsn[] reached) {
-        return cluster().admin(trouble -> {}, source -> cluster()
-                .adminOf(other.addresses(), trouble -> {}, cluster().timeout(), admin -> {
-                    try (QuorateClient here = cluster().client(from);
-                            QuorateClient there = cluster().clientOf(other.addresses())) {
-                        Mirror mirror = new Mirror(
-                                new KvSource(source, from, KvClient.of(here.shard(shard()))),
-                                new KvSource(admin, admin.find(target), KvClient.of(there.shard(target))),
-                                slot,
-                                new KvFilter(operation.type, Bytes.utf8(prefix)),
-                                warning -> output().note("mirror: " + warning));
-                        return deliver(mirror, outage, reached);
-                    }
-                }));
+        return cluster()
+                .admin(
+                        trouble -> {},
+                        source -> cluster()
+                                .adminOf(
+                                        other.addresses(),
+                                        trouble -> {},
+                                        cluster().timeout(),
+                                        admin -> {
+                                            try (QuorateClient here = cluster().client(from);
+                                                    QuorateClient there =
+                                                            cluster().clientOf(other.addresses())) {
+                                                Mirror mirror = new Mirror(
+                                                        new KvSource(source, from, KvClient.of(here.shard(shard()))),
+                                                        new KvSource(
+                                                                admin,
+                                                                admin.find(target),
+                                                                KvClient.of(there.shard(target))),
+                                                        slot,
+                                                        new KvFilter(operation.type, Bytes.utf8(prefix)),
+                                                        warning -> output().note("mirror: " + warning));
+                                                return deliver(mirror, outage, reached);
+                                            }
+                                        }));
     }
 
     private Set<String> deliver(Mirror mirror, Outage outage, Lsn[] reached) {

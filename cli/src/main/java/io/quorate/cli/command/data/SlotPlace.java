@@ -68,8 +68,10 @@ final class SlotPlace {
         long last = next.value() - 1;
         if (isNews && last > confirmed && (atOnce || System.nanoTime() - confirmedNanos >= CONFIRM_NANOS)) {
             requireSameShard();
-            cluster.admin(trouble -> {}, admin -> admin.typed()
-                    .changeSlot(shard, new SlotCommand(SlotCommand.Operation.CONFIRM, slot, new Lsn(last), 0)));
+            cluster.admin(
+                    trouble -> {},
+                    admin -> admin.typed()
+                            .changeSlot(shard, new SlotCommand(SlotCommand.Operation.CONFIRM, slot, new Lsn(last), 0)));
             confirmed = last;
             isNews = false;
             confirmedNanos = System.nanoTime();

@@ -331,8 +331,10 @@ public final class BackupCommand extends CommandGroup {
             List<Integer> distinct = numbers.stream().distinct().sorted().toList();
             Confirmation.of(output).require(confirmed, named(distinct) + " will be deleted permanently");
             if (byCluster) {
-                cluster.admin(output::progress, admin -> new ClusterPlaces(admin)
-                                .delete(ArchiveOptions.forNodes(place), distinct, force))
+                cluster.admin(
+                                output::progress,
+                                admin -> new ClusterPlaces(admin)
+                                        .delete(ArchiveOptions.forNodes(place), distinct, force))
                         .forEach(new Progress(output)::warning);
             } else {
                 backups().delete(distinct, force);

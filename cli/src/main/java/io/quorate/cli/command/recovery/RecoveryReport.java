@@ -111,10 +111,11 @@ final class RecoveryReport {
         return json(result.plan(), shard -> {
                     ObjectNode node =
                             json(shard).put("failure", result.failures().get(shard.name()));
-                    Optional.ofNullable(result.rebuilt().get(shard.name())).ifPresent(kept -> node.put(
-                                    "keptUpToLsn", kept.keptUpTo().value())
-                            .put("unusedEntries", kept.unusedEntries())
-                            .put("orphanedFiles", kept.orphanedFiles()));
+                    Optional.ofNullable(result.rebuilt().get(shard.name()))
+                            .ifPresent(kept -> node.put(
+                                            "keptUpToLsn", kept.keptUpTo().value())
+                                    .put("unusedEntries", kept.unusedEntries())
+                                    .put("orphanedFiles", kept.orphanedFiles()));
                     return node;
                 })
                 .put("dryRun", false)
@@ -136,11 +137,12 @@ final class RecoveryReport {
                 .put("generation", shard.shard().generation().value());
         node.set("peers", AdminJson.write(shard.shard().peers()));
         ArrayNode copies = node.putArray("copies");
-        shard.copies().forEach(copy -> copies.addObject()
-                .put("peer", copy.peer().toString())
-                .put("role", copy.role().map(Role::name).orElse(null))
-                .put("appliedLsn", copy.applied().value())
-                .put("tailEntries", copy.tailEntries()));
+        shard.copies()
+                .forEach(copy -> copies.addObject()
+                        .put("peer", copy.peer().toString())
+                        .put("role", copy.role().map(Role::name).orElse(null))
+                        .put("appliedLsn", copy.applied().value())
+                        .put("tailEntries", copy.tailEntries()));
         return node.set("warnings", AdminJson.write(shard.warnings()));
     }
 

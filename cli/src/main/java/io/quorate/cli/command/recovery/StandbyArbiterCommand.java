@@ -90,8 +90,10 @@ final class StandbyArbiterCommand extends CommandGroup {
             } catch (IllegalArgumentException e) {
                 throw new CommandFailure(ExitCode.USAGE, e.getMessage());
             }
-            return print(output(), shard(), Optional.of(withAdmin(admin -> ArbiterAdmin.of(admin)
-                    .set(shard(), settings))));
+            return print(
+                    output(),
+                    shard(),
+                    Optional.of(withAdmin(admin -> ArbiterAdmin.of(admin).set(shard(), settings))));
         }
     }
 

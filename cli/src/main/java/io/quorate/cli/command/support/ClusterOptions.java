@@ -134,12 +134,11 @@ public final class ClusterOptions {
         try {
             return Optional.of(load());
         } catch (TlsException e) {
-            String option =
-                    switch (e.part()) {
-                        case CERTIFICATE -> "--tls-cert";
-                        case KEY -> "--tls-key";
-                        case CA -> "--tls-ca";
-                    };
+            String option = switch (e.part()) {
+                case CERTIFICATE -> "--tls-cert";
+                case KEY -> "--tls-key";
+                case CA -> "--tls-ca";
+            };
             throw new ParameterException(spec.commandLine(), option + ": " + e.getMessage(), e);
         }
     }

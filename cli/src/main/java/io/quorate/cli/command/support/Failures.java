@@ -51,34 +51,31 @@ public final class Failures {
             return Optional.of(ofAdmin(admin, false));
         }
         if (failure instanceof BackupException backup) {
-            ExitCode code =
-                    switch (backup.reason()) {
-                        case NOT_FOUND -> ExitCode.NOT_FOUND;
-                        case REFUSED -> ExitCode.REFUSED;
-                        case FAILED -> ExitCode.FAILED;
-                    };
+            ExitCode code = switch (backup.reason()) {
+                case NOT_FOUND -> ExitCode.NOT_FOUND;
+                case REFUSED -> ExitCode.REFUSED;
+                case FAILED -> ExitCode.FAILED;
+            };
             return Optional.of(new CommandFailure(code, plain(backup.getMessage()), failure));
         }
         if (failure instanceof RowsException rows) {
-            ExitCode code =
-                    switch (rows.reason()) {
-                        case NOT_FOUND -> ExitCode.NOT_FOUND;
-                        case BAD_INPUT -> ExitCode.USAGE;
-                        case UNCONFIRMED -> ExitCode.PARTLY;
-                        case REFUSED -> ExitCode.REFUSED;
-                        case FAILED -> ExitCode.FAILED;
-                    };
+            ExitCode code = switch (rows.reason()) {
+                case NOT_FOUND -> ExitCode.NOT_FOUND;
+                case BAD_INPUT -> ExitCode.USAGE;
+                case UNCONFIRMED -> ExitCode.PARTLY;
+                case REFUSED -> ExitCode.REFUSED;
+                case FAILED -> ExitCode.FAILED;
+            };
             return Optional.of(new CommandFailure(code, rows.getMessage(), failure));
         }
         if (failure instanceof CallException call) {
-            ExitCode code =
-                    switch (call.reason()) {
-                        case UNKNOWN_REQUEST -> ExitCode.NOT_FOUND;
-                        case BAD_REQUEST, NO_TABLES -> ExitCode.USAGE;
-                        case REFUSED, OLD_RELEASE -> ExitCode.REFUSED;
-                        case QUERY_FAILED -> ExitCode.FAILED;
-                        case UNREADABLE_RESULT -> ExitCode.PARTLY;
-                    };
+            ExitCode code = switch (call.reason()) {
+                case UNKNOWN_REQUEST -> ExitCode.NOT_FOUND;
+                case BAD_REQUEST, NO_TABLES -> ExitCode.USAGE;
+                case REFUSED, OLD_RELEASE -> ExitCode.REFUSED;
+                case QUERY_FAILED -> ExitCode.FAILED;
+                case UNREADABLE_RESULT -> ExitCode.PARTLY;
+            };
             return Optional.of(
                     new CommandFailure(code, new RefusalText(call.getMessage(), call.code()).encode(), failure));
         }

@@ -87,11 +87,12 @@ class StatusAdviceTest {
         List<ObjectNode> nodes = IntStream.of(1, 2, 3)
                 .mapToObj(node -> up(node, replica("orders", node, 1).put("problem", "x")))
                 .toList();
-        nodes.subList(0, busyNodes).forEach(node -> node.putArray("findings")
-                .addObject()
-                .put("code", "thread_blocked")
-                .put("shard", busyShard)
-                .put("message", "x"));
+        nodes.subList(0, busyNodes)
+                .forEach(node -> node.putArray("findings")
+                        .addObject()
+                        .put("code", "thread_blocked")
+                        .put("shard", busyShard)
+                        .put("message", "x"));
 
         ClusterFinding down = of(
                         registered(1, 2, 3),

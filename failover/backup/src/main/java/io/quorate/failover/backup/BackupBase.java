@@ -41,12 +41,14 @@ record BackupBase(Map<ShardId, SavedShard> shards, long startedMillis) {
                     .filter(piece -> !piece.isIn(listing))
                     .map(StoredPiece::path)
                     .collect(Collectors.toSet());
-            Optional<SavedState> state = shard.state().filter(saved -> saved.layered()
-                    .filter(layered -> isYoung.test(layered.sinceMillis())
-                            && layered.digests().size() == layered.layers().size()
-                            && Stream.concat(layered.layers().stream(), layered.digests().stream())
-                                    .noneMatch(run -> lacking.contains(run.path())))
-                    .isPresent());
+            Optional<SavedState> state = shard.state()
+                    .filter(saved -> saved.layered()
+                            .filter(layered -> isYoung.test(layered.sinceMillis())
+                                    && layered.digests().size()
+                                            == layered.layers().size()
+                                    && Stream.concat(layered.layers().stream(), layered.digests().stream())
+                                            .noneMatch(run -> lacking.contains(run.path())))
+                            .isPresent());
             List<SavedFile> files = shard.files().stream()
                     .filter(file -> isYoung.test(file.sinceMillis()) && !lacking.contains(file.path()))
                     .toList();

@@ -150,8 +150,10 @@ final class BackupCreation implements BackupProcedure.Copying {
 
     private List<SavedFamily> lineageOf(ShardInventory inventory) {
         Map<FamilyKey, ShardRole> roles = new HashMap<>();
-        inventory.shards().forEach(shard -> FamilyKey.of(shard.name(), shard.history())
-                .ifPresent(key -> roles.put(key, shard.standby() ? ShardRole.STANDBY : ShardRole.PRIMARY)));
+        inventory
+                .shards()
+                .forEach(shard -> FamilyKey.of(shard.name(), shard.history())
+                        .ifPresent(key -> roles.put(key, shard.standby() ? ShardRole.STANDBY : ShardRole.PRIMARY)));
         return calls.onMetadata(LineageOperations.LIST, AdminOperation.EMPTY).items().stream()
                 .map(item -> new SavedFamily(item.key(), item.family(), roles.getOrDefault(item.key(), ShardRole.NONE)))
                 .toList();

@@ -34,8 +34,9 @@ final class InheritedSchedules {
 
     /** Lets the senders of this node, which need not lead the metadata, tell each new standby of the schedule. */
     void introduceWith(ScheduleCopies copies) {
-        node.lineage().ifPresent(keeper -> keeper.schedules()
-                .introduceWith(() -> copies.expected().map(InheritedSchedules::scheduleOf)));
+        node.lineage()
+                .ifPresent(keeper ->
+                        keeper.schedules().introduceWith(() -> copies.expected().map(InheritedSchedules::scheduleOf)));
     }
 
     private static Schedule scheduleOf(ScheduleOps.Wanted wanted) {

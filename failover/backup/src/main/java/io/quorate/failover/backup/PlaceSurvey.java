@@ -69,9 +69,11 @@ final class PlaceSurvey {
     PlaceSurvey again() throws IOException {
         PlaceListing now = PlaceListing.of(place.root());
         Map<Integer, Contents> unchanged = new HashMap<>(contents);
-        unchanged.keySet().removeIf(number -> !now.folders()
-                .getOrDefault(number, Collections.emptyNavigableSet())
-                .containsAll(listing.folders().get(number)));
+        unchanged
+                .keySet()
+                .removeIf(number -> !now.folders()
+                        .getOrDefault(number, Collections.emptyNavigableSet())
+                        .containsAll(listing.folders().get(number)));
         return of(place, now, unchanged);
     }
 

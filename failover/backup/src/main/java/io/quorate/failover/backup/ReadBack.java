@@ -99,13 +99,14 @@ final class ReadBack {
         Map<StoredPiece, Long> doubted = new HashMap<>();
         for (SurveyedBackup backup : backups) {
             kept.addAll(backup.contents().pieces());
-            backup.lastCheck().ifPresent(note -> backup.contents().pieces().forEach(piece -> {
-                if (note.kind() == PlaceNote.Kind.VERIFIED && note.sinceMillis() <= nowMillis) {
-                    readings.merge(piece, new Reading(note.sinceMillis(), true), Reading::later);
-                } else if (note.sinceMillis() == 0) {
-                    doubted.merge(piece, note.millis(), Math::max);
-                }
-            }));
+            backup.lastCheck()
+                    .ifPresent(note -> backup.contents().pieces().forEach(piece -> {
+                        if (note.kind() == PlaceNote.Kind.VERIFIED && note.sinceMillis() <= nowMillis) {
+                            readings.merge(piece, new Reading(note.sinceMillis(), true), Reading::later);
+                        } else if (note.sinceMillis() == 0) {
+                            doubted.merge(piece, note.millis(), Math::max);
+                        }
+                    }));
         }
         readings.keySet().retainAll(kept);
         cursor = cursor.filter(at -> kept.contains(at.piece));

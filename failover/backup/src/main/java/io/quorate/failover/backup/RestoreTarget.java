@@ -82,13 +82,12 @@ record RestoreTarget(List<NodeRecord> nodes) {
         if (nodes - parity < 2) {
             return Optional.of(new Redundancy(Redundancy.Level.RAID1, 1, nodes, 0));
         }
-        Redundancy.Level level =
-                switch (parity) {
-                    case 0 -> Redundancy.Level.RAID0;
-                    case 1 -> Redundancy.Level.RAID5;
-                    case 2 -> Redundancy.Level.RAID6;
-                    default -> Redundancy.Level.RS;
-                };
+        Redundancy.Level level = switch (parity) {
+            case 0 -> Redundancy.Level.RAID0;
+            case 1 -> Redundancy.Level.RAID5;
+            case 2 -> Redundancy.Level.RAID6;
+            default -> Redundancy.Level.RS;
+        };
         return Optional.of(new Redundancy(level, nodes - parity, 1, parity));
     }
 }

@@ -148,11 +148,13 @@ final class StoredBackup {
 
     private void audit(RouteGroup group, List<SavedShard> shards, BackupReport report) throws IOException {
         Map<ShardId, MessageLedger> found = new LinkedHashMap<>();
-        shards.stream().filter(shard -> group.shards().contains(shard.name())).forEach(shard -> shard.state()
-                .map(ledgers::get)
-                .orElseGet(LedgerRows::new)
-                .ledger()
-                .ifPresent(ledger -> found.put(shard.name(), ledger)));
+        shards.stream()
+                .filter(shard -> group.shards().contains(shard.name()))
+                .forEach(shard -> shard.state()
+                        .map(ledgers::get)
+                        .orElseGet(LedgerRows::new)
+                        .ledger()
+                        .ifPresent(ledger -> found.put(shard.name(), ledger)));
         Optional<String> doubt = RouteGroup.doubt(found);
         if (doubt.isPresent() && manifest.provenRoutes().containsAll(group.routes())) {
             throw new DamagedBackupException(

@@ -27,15 +27,19 @@ record StoredPiece(String path, Form form, int objects, Optional<Integer> crc32c
     /** @param root the path that the manifest's paths start from; empty, or ends with a slash */
     static List<StoredPiece> of(SavedShard shard, String root) {
         List<StoredPiece> pieces = new ArrayList<>();
-        shard.state().ifPresent(state -> state.layered()
-                .ifPresentOrElse(
-                        layered -> {
-                            layered.layers().forEach(run -> pieces.add(of(run, Form.RUN)));
-                            pieces.add(of(layered.outline(), Form.RUN));
-                            layered.digests().forEach(run -> pieces.add(of(run, Form.DIGESTS)));
-                        },
-                        () -> pieces.add(new StoredPiece(
-                                root + state.path(), Form.ARCHIVE, Math.max(2, state.objects()), Optional.empty()))));
+        shard.state()
+                .ifPresent(state -> state.layered()
+                        .ifPresentOrElse(
+                                layered -> {
+                                    layered.layers().forEach(run -> pieces.add(of(run, Form.RUN)));
+                                    pieces.add(of(layered.outline(), Form.RUN));
+                                    layered.digests().forEach(run -> pieces.add(of(run, Form.DIGESTS)));
+                                },
+                                () -> pieces.add(new StoredPiece(
+                                        root + state.path(),
+                                        Form.ARCHIVE,
+                                        Math.max(2, state.objects()),
+                                        Optional.empty()))));
         for (SavedFile file : shard.files()) {
             int objects = (int) ((file.sizeBytes() + BackupFolder.OBJECT_BYTES - 1) / BackupFolder.OBJECT_BYTES);
             pieces.add(new StoredPiece(root + file.path(), Form.FILE, objects, Optional.of(file.crc32c())));

@@ -59,9 +59,10 @@ record SurveyedBackup(Contents contents, Optional<String> missing, List<PlaceNot
     }
 
     Optional<String> damage() {
-        return missing.map(path -> "objects below " + path + " are missing").or(() -> lastCheck()
-                .filter(note -> note.kind() == PlaceNote.Kind.DAMAGED)
-                .map(note -> "an object did not read back as it was written"));
+        return missing.map(path -> "objects below " + path + " are missing")
+                .or(() -> lastCheck()
+                        .filter(note -> note.kind() == PlaceNote.Kind.DAMAGED)
+                        .map(note -> "an object did not read back as it was written"));
     }
 
     boolean isGood() {

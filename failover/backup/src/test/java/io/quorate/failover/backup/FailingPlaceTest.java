@@ -340,8 +340,9 @@ class FailingPlaceTest extends ScheduleScenario {
                 Map.of(Bytes.utf8("constant"), Bytes.utf8("x".repeat(5000)), Bytes.utf8("key-2"), Bytes.utf8("value")));
         StoredBackup backup = place.open(Optional.empty());
 
-        assertThat(place.inspect(0)).singleElement().matches(found -> found.damage()
-                .isEmpty());
+        assertThat(place.inspect(0))
+                .singleElement()
+                .matches(found -> found.damage().isEmpty());
         assertThat(SampleStates.read(backup.open(backup.manifest().shards().get(0), bytes -> {})))
                 .isEqualTo(SampleStates.parts(state));
         assertThat(store.get("backup-2/manifest").utf8()).startsWith("QUORATE-BACKUP 2 ");

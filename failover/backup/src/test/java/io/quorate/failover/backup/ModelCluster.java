@@ -89,8 +89,9 @@ final class ModelCluster {
     }
 
     Map<ShardId, List<String>> data() {
-        return shards.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, shard -> shard.getValue()
-                .writes()));
+        return shards.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, shard -> shard.getValue().writes()));
     }
 
     /** Creates the shard if there is none. */
@@ -129,7 +130,8 @@ final class ModelCluster {
     /** Takes only one shard back, as if its nodes were not those of the metadata. */
     void rollBack(Image image, ShardId shard) {
         shards.computeIfPresent(
-                shard, (name, now) -> Optional.ofNullable(image.shards().get(name))
+                shard,
+                (name, now) -> Optional.ofNullable(image.shards().get(name))
                         .filter(old -> old.generation().equals(now.generation()))
                         .orElse(now));
     }

@@ -257,9 +257,10 @@ final class RecoveryRun {
         }
         ShardRemains remains = census.remainsOf(shard.name());
         return new RecoveryProtocol.Served(
-                remains.found(), remains.bestInformed().map(replica -> census.inventoryOf(replica.peer())
-                        .rosters()
-                        .get(shard.name())));
+                remains.found(),
+                remains.bestInformed()
+                        .map(replica ->
+                                census.inventoryOf(replica.peer()).rosters().get(shard.name())));
     }
 
     /** After an interrupted run, only the metadata may still know the members of the earlier generation. */
@@ -274,8 +275,9 @@ final class RecoveryRun {
                 .findFirst()
                 .map(ShardDescriptor::peers)
                 .orElse(List.of());
-        return recorded.map(ShardRecord::declared).orElse(DeclaredVoters.NONE).without(members, member -> plan.lost()
-                .contains(member.id()));
+        return recorded.map(ShardRecord::declared)
+                .orElse(DeclaredVoters.NONE)
+                .without(members, member -> plan.lost().contains(member.id()));
     }
 
     /** Gives the replicas of a gossip shard the roster that outranks all of the lost metadata. Removing a lost member does that too. */

@@ -65,8 +65,9 @@ final class Survivors {
     /** @param reports of all nodes that answer, including those that were declared lost */
     Survivors(ClusterId cluster, Collection<NodeReport> reports) {
         this.cluster = cluster;
-        fenced = FencedPeers.of(reports.stream().collect(Collectors.toMap(NodeReport::peer, report -> report.inventory()
-                .fenced())));
+        fenced = FencedPeers.of(reports.stream()
+                .collect(Collectors.toMap(
+                        NodeReport::peer, report -> report.inventory().fenced())));
         List<NodeReport> believed = reports.stream()
                 .filter(report -> !fenced.contains(report.peer()))
                 .toList();
@@ -248,11 +249,12 @@ final class Survivors {
                             + " has the metadata shard; give the address of one that has");
         }
         // Without facts, the lost peers bound the number of earlier recoveries.
-        Generation last = knowledge.metadataGeneration().orElseGet(() -> Stream.iterate(
-                        Generation.FIRST, Generation::recovered)
-                .skip(fenced.size())
-                .findFirst()
-                .orElseThrow());
+        Generation last = knowledge
+                .metadataGeneration()
+                .orElseGet(() -> Stream.iterate(Generation.FIRST, Generation::recovered)
+                        .skip(fenced.size())
+                        .findFirst()
+                        .orElseThrow());
         if (shards.containsKey(ShardId.METADATA)) {
             last = Collections.max(
                     List.of(last, shards.get(ShardId.METADATA).latest().generation()));

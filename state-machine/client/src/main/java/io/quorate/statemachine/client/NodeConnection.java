@@ -314,9 +314,9 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
 
     /** Drops the connection if the node is too old, or belongs to another cluster than the client; returns whether it stays. */
     private boolean isAccepted() {
-        Optional<String> objection = welcome.flatMap(
-                        its -> OldestRelease.refusalOfProtocol("node " + address, its.protocol())
-                                .or(() -> loop.binding().objection(address, its.cluster())))
+        Optional<String> objection = welcome.flatMap(its -> OldestRelease.refusalOfProtocol(
+                                "node " + address, its.protocol())
+                        .or(() -> loop.binding().objection(address, its.cluster())))
                 .or(loop.binding()::mix);
         objection.ifPresent(why -> {
             lose(why);

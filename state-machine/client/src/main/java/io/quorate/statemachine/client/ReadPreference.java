@@ -54,8 +54,9 @@ public enum ReadPreference implements ReplicaChoice {
             if (all.size() > 1) {
                 avoid.ifPresent(all::remove);
             }
-            return all.stream().min(Comparator.comparingLong(address -> replicas.roundTripNanos()
-                    .getOrDefault(address, Long.MAX_VALUE)));
+            return all.stream()
+                    .min(Comparator.comparingLong(
+                            address -> replicas.roundTripNanos().getOrDefault(address, Long.MAX_VALUE)));
         }
     };
 

@@ -160,9 +160,10 @@ public final class Router implements ShardSet {
 
     private RouteRead<QueryResult> querying(Bytes query, ReadPreference preference, Duration timeout) {
         return new RouteRead<>(
-                this, query.length(), System.nanoTime() + timeout.toNanos(), (shard, left) -> ClientWorkers.direct(
-                                client, shard)
-                        .query(query, preference, left));
+                this,
+                query.length(),
+                System.nanoTime() + timeout.toNanos(),
+                (shard, left) -> ClientWorkers.direct(client, shard).query(query, preference, left));
     }
 
     QuorateClient client() {

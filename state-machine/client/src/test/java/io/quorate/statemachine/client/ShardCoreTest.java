@@ -314,8 +314,10 @@ class ShardCoreTest {
         answered(A, ready(A), rejected(RejectReason.QUEUE_FULL));
         now += 10 * SECOND;
         List<ShardAction> actions = step(new ShardEvent.Tick());
-        assertThat(outcomes(actions)).singleElement().isInstanceOfSatisfying(Rejected.class, r -> assertThat(r.reason())
-                .isEqualTo(RejectReason.QUEUE_FULL));
+        assertThat(outcomes(actions))
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        Rejected.class, r -> assertThat(r.reason()).isEqualTo(RejectReason.QUEUE_FULL));
     }
 
     @Test

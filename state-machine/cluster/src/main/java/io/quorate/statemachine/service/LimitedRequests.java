@@ -174,8 +174,10 @@ final class LimitedRequests {
         if (needed.filter(this::isGranted).isPresent()) {
             return Optional.empty();
         }
-        return Optional.of(refusals.computeIfAbsent(needed, any -> needed.map(this::explain)
-                .orElseGet(() -> denied(control.deny(caller, role, "this request to shard " + shard)))));
+        return Optional.of(refusals.computeIfAbsent(
+                needed,
+                any -> needed.map(this::explain)
+                        .orElseGet(() -> denied(control.deny(caller, role, "this request to shard " + shard)))));
     }
 
     private boolean isGranted(Permission needed) {

@@ -19,8 +19,9 @@ class ArgumentBudgetTest {
     }
 
     private void isRefused(Bytes json, String error) {
-        assertThatThrownBy(() -> run(json)).isInstanceOfSatisfying(AdminException.class, e -> assertThat(e.error())
-                .isEqualTo(error));
+        assertThatThrownBy(() -> run(json))
+                .isInstanceOfSatisfying(
+                        AdminException.class, e -> assertThat(e.error()).isEqualTo(error));
     }
 
     @Test

@@ -326,9 +326,12 @@ public final class ClusterAdmin implements AutoCloseable {
     /** The same for members that were read earlier. A leader that cannot compare them is accepted. */
     ShardMembers replaceAsFound(ShardMembers found, NodeId old, String address) {
         MemberCondition asFound = new MemberCondition(found, MemberCondition.Scope.GENERATION);
-        return new CompletedChanges(calls, progress).replacePeer(found.shard(), old, address, () -> new PeerReplacement(
-                        calls, members, progress, asFound, old)
-                .by(address));
+        return new CompletedChanges(calls, progress)
+                .replacePeer(
+                        found.shard(),
+                        old,
+                        address,
+                        () -> new PeerReplacement(calls, members, progress, asFound, old).by(address));
     }
 
     /**

@@ -26,23 +26,30 @@ import java.util.function.Supplier;
 /** Lets a change that was completed earlier succeed again, although its node is down or has left the cluster since. Blocking. */
 record CompletedChanges(ClusterCalls calls, Consumer<String> progress) {
     Peer addNode(String address, Supplier<Peer> change) {
-        return orEarlierResult(change, () -> list(NodeOps.LIST, EMPTY).nodes().stream()
-                .filter(known -> known.address().equals(address))
-                .map(known -> known.as(Role.VOTER))
-                .findFirst());
+        return orEarlierResult(
+                change,
+                () -> list(NodeOps.LIST, EMPTY).nodes().stream()
+                        .filter(known -> known.address().equals(address))
+                        .map(known -> known.as(Role.VOTER))
+                        .findFirst());
     }
 
     void addPeer(ShardId shard, String address, Role role, Supplier<ShardMembers> change) {
-        orEarlierResult(change, () -> settledMembers(shard).filter(members -> memberAt(members, address)
-                .filter(peer -> peer.role() == role)
-                .isPresent()));
+        orEarlierResult(
+                change,
+                () -> settledMembers(shard)
+                        .filter(members -> memberAt(members, address)
+                                .filter(peer -> peer.role() == role)
+                                .isPresent()));
     }
 
     ShardMembers replacePeer(ShardId shard, NodeId old, String address, Supplier<ShardMembers> change) {
-        return orEarlierResult(change, () -> settledMembers(shard)
-                .filter(members ->
-                        members.on(old).isEmpty() && memberAt(members, address).isPresent())
-                .filter(members -> isRegistered(old) || wasRemoved(old)));
+        return orEarlierResult(
+                change,
+                () -> settledMembers(shard)
+                        .filter(members -> members.on(old).isEmpty()
+                                && memberAt(members, address).isPresent())
+                        .filter(members -> isRegistered(old) || wasRemoved(old)));
     }
 
     /** For a node that is not registered: tells one that was removed from a name that the cluster never had. */

@@ -184,8 +184,10 @@ public record EndingCopies(ClusterCalls calls, ShardId shard) {
         long deadline = System.nanoTime() + MAX_WAIT.toNanos();
         try {
             List<SlotInfo> slots = Attempts.settled(
-                    deadline, "the standbys of shard " + shard, () -> slots(leader, wanted), now -> now.stream()
-                            .noneMatch(slot -> isCatchingUp(slot, end)));
+                    deadline,
+                    "the standbys of shard " + shard,
+                    () -> slots(leader, wanted),
+                    now -> now.stream().noneMatch(slot -> isCatchingUp(slot, end)));
             return slots.stream()
                     .filter(slot -> SlotBacklog.mayHaveWrites(calls, shard, position(slot), end))
                     .map(slot -> describe(slot, end))

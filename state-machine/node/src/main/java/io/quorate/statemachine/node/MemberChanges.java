@@ -351,9 +351,11 @@ final class MemberChanges {
         return calls.eventually(deadline, "the members of shard " + shard + " to be recorded", () -> {
             ReplicaStatus leader = leader(shard);
             ShardOps.Members arguments = new ShardOps.Members(
-                    shard.value(), leader.generation(), leader.peers(), true, removal.filter(it -> member(
-                                    leader, it.node())
-                            .isEmpty()));
+                    shard.value(),
+                    leader.generation(),
+                    leader.peers(),
+                    true,
+                    removal.filter(it -> member(leader, it.node()).isEmpty()));
             calls.onMetadata(ShardOps.NOTE_MEMBERS, arguments, deadline);
             ReplicaStatus after = leader(shard);
             if (!MemberCondition.membersIn(after).equals(MemberCondition.membersIn(leader))) {

@@ -120,30 +120,46 @@ final class NodeDuties implements NodeModule {
         AddressRecords addresses = new AddressRecords();
         AdminClient nodes = connector.shared();
         nodes.sendAs(node.identity().peer());
-        ShardReconciler reconciler = new ShardReconciler(nodes, threads, () -> node.host()
-                .map(host -> host.executors().threads().cpu())
-                .orElseGet(CpuShortage::new));
-        runner.add("facts", withShards("publish the cluster's facts", served -> parts.operations()
-                .authority()
-                .publish()));
-        runner.add("raises", withShards("raise the versions of new shards", served -> parts.raises()
-                .poll()));
+        ShardReconciler reconciler = new ShardReconciler(
+                nodes,
+                threads,
+                () -> node.host().map(host -> host.executors().threads().cpu()).orElseGet(CpuShortage::new));
+        runner.add(
+                "facts",
+                withShards(
+                        "publish the cluster's facts",
+                        served -> parts.operations().authority().publish()));
+        runner.add(
+                "raises",
+                withShards(
+                        "raise the versions of new shards",
+                        served -> parts.raises().poll()));
         runner.add("omissions", withShards("check what restores have left out", served -> omissions.poll()));
         runner.add("addresses", withShards("record the nodes' addresses", served -> addresses.poll(served.shards())));
-        runner.add("shards", withShards("create or remove shards", served -> served.shards()
-                .find(MetadataShard.ID)
-                .filter(shard -> shard.status().leads())
-                .ifPresent(shard -> reconciler.reconcile(new MetadataShard(shard)))));
+        runner.add(
+                "shards",
+                withShards(
+                        "create or remove shards",
+                        served -> served.shards()
+                                .find(MetadataShard.ID)
+                                .filter(shard -> shard.status().leads())
+                                .ifPresent(shard -> reconciler.reconcile(new MetadataShard(shard)))));
     }
 
     private void addMembershipDuties(DutyRunner runner) {
         StandingWatch standing =
                 new StandingWatch(node.identity().peer(), config.address(), node.run(), connector, System::nanoTime);
-        runner.add("standing", withShards("ask whether it is part of its cluster", served -> standing.look(
-                        served.cluster(), served.shards())
-                .ifPresent(dismiss)));
-        runner.add("seeds", withShards("update its membership seeds", served -> parts.members()
-                .poll(node.identity(), served.shards())));
+        runner.add(
+                "standing",
+                withShards(
+                        "ask whether it is part of its cluster",
+                        served ->
+                                standing.look(served.cluster(), served.shards()).ifPresent(dismiss)));
+        runner.add(
+                "seeds",
+                withShards(
+                        "update its membership seeds",
+                        served -> parts.members().poll(node.identity(), served.shards())));
         runner.add("claims", withShards("check the claims on nodes", this::checkClaims));
     }
 

@@ -332,8 +332,9 @@ public final class QuorateNode implements AutoCloseable {
                     client::routeOwnNode);
             modules.attach(stripes.healthModule());
             modules.attach(new BlockedThreadsModule());
-            modules.attach(new ConnectionLimitModule("clients", () -> port.filter(QuorateServices::refusesClients)
-                    .isPresent()));
+            modules.attach(new ConnectionLimitModule(
+                    "clients",
+                    () -> port.filter(QuorateServices::refusesClients).isPresent()));
             modules.attach(new RecoveryOperations(chunks));
             modules.attach(new RepairModule(setAside, config.seeds()));
             modules.attach(new MessageModule(client::another));
@@ -375,7 +376,8 @@ public final class QuorateNode implements AutoCloseable {
     private LevelCeiling levelCeiling() {
         int newest = VersionSupport.FEATURE_LEVELS.newest();
         return new LevelCeiling(
-                newest, () -> host().flatMap(served -> served.shards().find(ShardId.METADATA))
+                newest,
+                () -> host().flatMap(served -> served.shards().find(ShardId.METADATA))
                         .map(metadata -> metadata.status().versions().featureLevel())
                         .filter(level -> level == newest)
                         .orElseGet(() -> ClusterLevel.read(

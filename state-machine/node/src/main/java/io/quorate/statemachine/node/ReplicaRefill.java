@@ -65,8 +65,9 @@ final class ReplicaRefill {
         if (!members.generation().equals(shard.generation())) {
             throw ExpectedMembers.recreated(name, shard.generation(), members.generation());
         }
-        Optional<Peer> self = selfAmong(shard.peers()).or(() -> selfAmong(members.peers())
-                .filter(peer -> !shard.consensus().isMultiMaster()));
+        Optional<Peer> self = selfAmong(shard.peers())
+                .or(() -> selfAmong(members.peers())
+                        .filter(peer -> !shard.consensus().isMultiMaster()));
         if (self.isEmpty()) {
             return retire(name);
         }

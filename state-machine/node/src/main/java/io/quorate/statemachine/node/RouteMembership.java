@@ -59,10 +59,10 @@ final class RouteMembership implements NodeModule {
         return CompletableFuture.completedFuture(shard)
                 .thenCompose(any -> refresh())
                 .thenCompose(done -> metadata().getAsync(Bytes.utf8(ShardRecord.key(shard.value()))))
-                .thenApply(
-                        found -> found.filter(entry -> ShardRecord.read((ObjectNode) RouteListenerModule.parse(entry))
+                .thenApply(found -> found.filter(
+                                entry -> ShardRecord.read((ObjectNode) RouteListenerModule.parse(entry))
                                         .split())
-                                .isPresent());
+                        .isPresent());
     }
 
     /** One reading runs at a time, and all callers that arrive meanwhile share the next. */
@@ -98,9 +98,10 @@ final class RouteMembership implements NodeModule {
         Map<ShardId, List<ShardId>> next = new HashMap<>();
         for (KvEntry entry : routes) {
             ShardId name = new ShardId(entry.key().utf8().substring(RouteJson.PREFIX.length()));
-            RouteJson.findIn(entry).ifPresent(route -> route.shards()
-                    .forEach(shard -> next.computeIfAbsent(shard, any -> new ArrayList<>())
-                            .add(name)));
+            RouteJson.findIn(entry)
+                    .ifPresent(route -> route.shards()
+                            .forEach(shard -> next.computeIfAbsent(shard, any -> new ArrayList<>())
+                                    .add(name)));
         }
         routesByShard = next;
     }

@@ -123,9 +123,10 @@ record MirrorCopy(
         List<MirrorPosition> inbound = source.page(KvQuery.prefix(POSITIONS)).entries().stream()
                 .flatMap(entry -> MirrorPosition.decode(entry.value()).stream())
                 .toList();
-        Predicate<KvEntry> mayBeMirrored = entry -> inbound.stream().anyMatch(position -> position.filter()
-                .map(it -> it.wants(KvCommand.put(entry.key(), entry.value())))
-                .orElse(true));
+        Predicate<KvEntry> mayBeMirrored = entry -> inbound.stream()
+                .anyMatch(position -> position.filter()
+                        .map(it -> it.wants(KvCommand.put(entry.key(), entry.value())))
+                        .orElse(true));
         SortedSet<Long> lsns = new TreeSet<>();
         entries.stream().filter(mayBeMirrored).forEach(entry -> lsns.add(entry.version()));
         try {

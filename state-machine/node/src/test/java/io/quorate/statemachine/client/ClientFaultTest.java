@@ -66,8 +66,9 @@ class ClientFaultTest {
     }
 
     private static void isRejected(AppendOutcome outcome, RejectReason reason) {
-        assertThat(outcome).isInstanceOfSatisfying(Rejected.class, r -> assertThat(r.reason())
-                .isEqualTo(reason));
+        assertThat(outcome)
+                .isInstanceOfSatisfying(
+                        Rejected.class, r -> assertThat(r.reason()).isEqualTo(reason));
     }
 
     @Tag("integration")

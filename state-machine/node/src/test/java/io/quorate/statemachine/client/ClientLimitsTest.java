@@ -33,8 +33,9 @@ class ClientLimitsTest {
     }
 
     private static void isRejected(AppendOutcome outcome, RejectReason reason) {
-        assertThat(outcome).isInstanceOfSatisfying(Rejected.class, r -> assertThat(r.reason())
-                .isEqualTo(reason));
+        assertThat(outcome)
+                .isInstanceOfSatisfying(
+                        Rejected.class, r -> assertThat(r.reason()).isEqualTo(reason));
     }
 
     @Test
@@ -185,8 +186,9 @@ class ClientLimitsTest {
             isRejected(get(append), RejectReason.TOO_LARGE);
             assertThatThrownBy(query::join)
                     .cause()
-                    .isInstanceOfSatisfying(ReadUnavailableException.class, e -> assertThat(e.reason())
-                            .isEqualTo(RejectReason.TOO_LARGE));
+                    .isInstanceOfSatisfying(
+                            ReadUnavailableException.class,
+                            e -> assertThat(e.reason()).isEqualTo(RejectReason.TOO_LARGE));
             assertThat(List.of(get(before), get(after))).hasOnlyElementsOfType(Committed.class);
         }
     }

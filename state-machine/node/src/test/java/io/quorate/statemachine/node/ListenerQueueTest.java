@@ -58,8 +58,9 @@ class ListenerQueueTest implements ShardListener.OfEntries {
 
     private List<String> drain() {
         heard.clear();
-        Stream.generate(queue::poll).takeWhile(Optional::isPresent).forEach(call -> call.get()
-                .run());
+        Stream.generate(queue::poll)
+                .takeWhile(Optional::isPresent)
+                .forEach(call -> call.get().run());
         return heard;
     }
 

@@ -172,8 +172,9 @@ class MemberChangesTest {
                 .filter(peer -> peer.id().node().value().equals(node))
                 .forEach(peer -> status.put("address", peer.address()));
         status.putArray("shards");
-        Stream.of(SHARD, MetadataShard.ID).forEach(shard -> status.withArray("/shards")
-                .add(replica(new ShardDescriptor(CLUSTER, shard, Generation.FIRST, "kv", peers), node)));
+        Stream.of(SHARD, MetadataShard.ID)
+                .forEach(shard -> status.withArray("/shards")
+                        .add(replica(new ShardDescriptor(CLUSTER, shard, Generation.FIRST, "kv", peers), node)));
         return status;
     }
 

@@ -103,8 +103,9 @@ class QuorateNodeTest {
                 ClusterAdmin hasty =
                         new ClusterAdmin(List.of(address), Optional.empty(), Duration.ofSeconds(2), line -> {});
                 ClusterAdmin admin = new ClusterAdmin(List.of(address), Optional.empty(), PATIENCE, line -> {})) {
-            await().atMost(PATIENCE).untilAsserted(() -> assertThatThrownBy(() -> hasty.init(1))
-                    .hasMessageContaining("libx.so: failed to map segment"));
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThatThrownBy(() -> hasty.init(1))
+                            .hasMessageContaining("libx.so: failed to map segment"));
             assertThat(node.problem()).get().asString().contains("libx.so");
 
             broken.set(false);

@@ -111,9 +111,10 @@ class RouteFollowerTest implements RouteFollower.Host {
         heard.clear();
         for (int round = 0; round < 4; round++) {
             follower.advance(layout, nowMillis);
-            started.values().forEach(queue -> Stream.generate(queue::poll)
-                    .takeWhile(Optional::isPresent)
-                    .forEach(call -> call.get().run()));
+            started.values()
+                    .forEach(queue -> Stream.generate(queue::poll)
+                            .takeWhile(Optional::isPresent)
+                            .forEach(call -> call.get().run()));
         }
         return heard;
     }

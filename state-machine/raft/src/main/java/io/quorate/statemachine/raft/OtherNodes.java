@@ -76,9 +76,12 @@ final class OtherNodes implements NodeWatch {
                 config.raft().hasDefaultTimeouts(),
                 calls::heartbeat,
                 executors.threads().cpu());
-        this.links = new PeerLinks(this::addresses, calls::stays, calls::renew, this::lost, address -> executors
-                .scheduler()
-                .execute(() -> safely(() -> reachedAgain(address))));
+        this.links = new PeerLinks(
+                this::addresses,
+                calls::stays,
+                calls::renew,
+                this::lost,
+                address -> executors.scheduler().execute(() -> safely(() -> reachedAgain(address))));
     }
 
     /** As {@link PromptAppenders#share}. */

@@ -174,9 +174,11 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
         this.node = node;
         this.id = RaftGroupId.valueOf(group);
         this.machine = new Machine(driver, node.sync(), () -> host.reopen(group));
-        this.view = new RaftView(node.server(), id, node.addresses(), () -> machine.durability()
-                .map(log -> log.log().truncations())
-                .orElse(-1L));
+        this.view = new RaftView(
+                node.server(),
+                id,
+                node.addresses(),
+                () -> machine.durability().map(log -> log.log().truncations()).orElse(-1L));
         machine.fetchWith(new CheckpointFetch(driver, view, host, checkpoints));
         this.invited = new InvitedFetch(driver, view, checkpoints, host.room(), () -> host.reopen(group));
         this.logRoom = new LogRoom(host.room(), this::lastIndex, driver::noteActivity);

@@ -172,9 +172,10 @@ class RatisStateMachineAdapterTest {
     /** Does nothing at any other call. */
     private static <T> T answering(Class<T> type, Map<String, Supplier<?>> answers) {
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, called, args) -> answers.getOrDefault(
-                                called.getName(), () -> null)
-                        .get()));
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, called, args) ->
+                        answers.getOrDefault(called.getName(), () -> null).get()));
     }
 
     private void apply(long index) {

@@ -99,9 +99,11 @@ final class LoadingStore implements StateStore, StagingStore {
         noteKeys(batch, Keyspace.USER);
         tables.writeAhead(batch, Keyspace.USER);
         for (Keyspace keyspace : OWN) {
-            batch.changes(keyspace).forEach((key, value) -> value.map(Bytes::compact)
-                    .ifPresentOrElse(
-                            row -> held.put(keyspace, key.compact(), row), () -> held.delete(keyspace, key.compact())));
+            batch.changes(keyspace)
+                    .forEach((key, value) -> value.map(Bytes::compact)
+                            .ifPresentOrElse(
+                                    row -> held.put(keyspace, key.compact(), row),
+                                    () -> held.delete(keyspace, key.compact())));
         }
         position = newPosition;
         if (held.bytes() > HELD_BYTES) {

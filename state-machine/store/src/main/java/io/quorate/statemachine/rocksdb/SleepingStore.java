@@ -253,8 +253,9 @@ final class SleepingStore implements ManagedStore, StagingStore {
                     new StateView() {
                         @Override
                         public Optional<Bytes> get(Bytes key) {
-                            return locked(lock.readLock(), () -> checkpointed(keyspace)
-                                    .flatMap(rows -> rows.get(key)));
+                            return locked(
+                                    lock.readLock(),
+                                    () -> checkpointed(keyspace).flatMap(rows -> rows.get(key)));
                         }
 
                         @Override

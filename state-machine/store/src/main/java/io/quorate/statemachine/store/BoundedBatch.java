@@ -151,8 +151,10 @@ public final class BoundedBatch {
         orFail(() -> {
             batch.pending(keyspace).retire();
             batch.replace(keyspace, earlier);
-            earlier.below().ifPresentOrElse(Staging.Version::restore, () -> staging.orElseThrow()
-                    .undo(keyspace));
+            earlier.below()
+                    .ifPresentOrElse(
+                            Staging.Version::restore,
+                            () -> staging.orElseThrow().undo(keyspace));
         });
     }
 

@@ -58,8 +58,9 @@ class DirectIoTest {
         Path file = Files.write(directory.resolve("file"), new byte[(1 << 20) + 7]);
         CRC32C expected = new CRC32C();
         expected.update(new byte[(1 << 20) + 7]);
-        assertTimeoutPreemptively(Duration.ofMinutes(1), () -> assertThat(DirectIo.WHERE_POSSIBLE.crc32c(file, block))
-                .isEqualTo((int) expected.getValue()));
+        assertTimeoutPreemptively(
+                Duration.ofMinutes(1),
+                () -> assertThat(DirectIo.WHERE_POSSIBLE.crc32c(file, block)).isEqualTo((int) expected.getValue()));
     }
 
     @Test

@@ -143,12 +143,11 @@ class ScanWorkTest {
 
     private static void apply(Workload workload, BatchTransaction transaction, int i) {
         int queue = workload == Workload.SEVERAL_QUEUES ? i % QUEUES : 0;
-        int rank =
-                switch (workload) {
-                    case STACK, REVERSE_QUEUE -> 100_000 - i;
-                    case PRIORITY_QUEUE -> i * 7919 % 10_007;
-                    default -> i;
-                };
+        int rank = switch (workload) {
+            case STACK, REVERSE_QUEUE -> 100_000 - i;
+            case PRIORITY_QUEUE -> i * 7919 % 10_007;
+            default -> i;
+        };
         transaction.put(utf8(queue + "/" + (1_000_000 + rank)), Bytes.EMPTY);
         if (workload == Workload.QUEUE_AFTER_A_PERMANENT_KEY) {
             transaction.put(utf8("0"), Bytes.EMPTY);

@@ -99,15 +99,16 @@ public final class JsonOutbox {
     /** A shard that fails has had its turn too, so the next call begins with the others. */
     private CompletableFuture<List<Received>> turnOf(ShardId id, Reach reach, Executor converter) {
         lastAsked = Optional.of(id);
-        return reach.apply(id).thenCompose(shard -> page(shard, Optional.ofNullable(cursors.get(id)), false)
-                .thenCompose(rows -> rows.isEmpty() && declared
-                        ? CompletableFuture.completedFuture(List.of())
-                        : shape(shard)
-                                .thenApplyAsync(
-                                        shape -> rows.stream()
-                                                .map(row -> received(id, shape.orElseThrow(this::unknown), row))
-                                                .toList(),
-                                        converter)));
+        return reach.apply(id)
+                .thenCompose(shard -> page(shard, Optional.ofNullable(cursors.get(id)), false)
+                        .thenCompose(rows -> rows.isEmpty() && declared
+                                ? CompletableFuture.completedFuture(List.of())
+                                : shape(shard)
+                                        .thenApplyAsync(
+                                                shape -> rows.stream()
+                                                        .map(row -> received(id, shape.orElseThrow(this::unknown), row))
+                                                        .toList(),
+                                                converter)));
     }
 
     /** Continues after pages that had only another shard's events, and once more at the start if it has begun later. */

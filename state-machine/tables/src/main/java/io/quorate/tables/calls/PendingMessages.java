@@ -36,8 +36,9 @@ public record PendingMessages(UnaryOperator<Bytes> query) implements MessageSend
                 .decode(query.apply(new Reserved.Describe().encode()))
                 .catalog();
         return Stream.iterate(
-                        Optional.of(page(Optional.empty())), Optional::isPresent, page -> page.flatMap(RawPage::next)
-                                .map(after -> page(Optional.of(after))))
+                        Optional.of(page(Optional.empty())),
+                        Optional::isPresent,
+                        page -> page.flatMap(RawPage::next).map(after -> page(Optional.of(after))))
                 .flatMap(page -> page.orElseThrow().rows().stream())
                 .map(row -> new Pending(
                         row.key(), RoutingKeys.ofRequest(row.row()), () -> LoggedCommands.command(catalog, row.row())))

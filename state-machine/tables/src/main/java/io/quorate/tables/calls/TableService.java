@@ -56,8 +56,10 @@ public final class TableService {
 
         record Answer(ShardClient shard, CallQuery.Preparation preparation) {}
 
-        return first(0, shard -> ask(shard, query, Answers.PREPARATION, from)
-                        .thenApply(preparation -> new Answer(shard, preparation)))
+        return first(
+                        0,
+                        shard -> ask(shard, query, Answers.PREPARATION, from)
+                                .thenApply(preparation -> new Answer(shard, preparation)))
                 .thenApply(answer -> new JsonCall(
                         new JsonCall.Source(name, answer.shard()),
                         json,

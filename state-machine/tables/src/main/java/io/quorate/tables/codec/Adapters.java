@@ -35,9 +35,10 @@ final class Adapters {
     private Adapters() {}
 
     private static Element optional(Scalar number, UnaryOperator<Object> present, Object empty) {
-        return of(Elements.optionalOf(new ScalarElement(number)), Adapters::boxed, (Optional<?> value) -> value.map(
-                        present)
-                .orElse(empty));
+        return of(
+                Elements.optionalOf(new ScalarElement(number)),
+                Adapters::boxed,
+                (Optional<?> value) -> value.map(present).orElse(empty));
     }
 
     /** A range passes an {@code Optional} itself. */

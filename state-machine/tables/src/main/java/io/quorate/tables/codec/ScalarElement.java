@@ -122,21 +122,20 @@ final class ScalarElement extends Element {
 
     private static Object readParts(TupleReader in, Scalar scalar) {
         in.begin();
-        Object value =
-                switch (scalar) {
-                    case INSTANT ->
-                        Instant.ofEpochSecond(
-                                in.integer(Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()),
-                                in.integer(0, MAX_NANOS));
-                    case DURATION -> Duration.ofSeconds(in.integer(), in.integer(0, MAX_NANOS));
-                    case DATE_TIME -> readDateTime(in);
-                    case OFFSET_DATE_TIME ->
-                        readDateTime(in).atOffset(ZoneOffset.ofTotalSeconds((int)
-                                in.integer(-MAX_OFFSET_SECONDS, MAX_OFFSET_SECONDS)));
-                    case YEAR_MONTH -> readYear(in).atMonth((int) in.integer(1, 12));
-                    case PERIOD -> Period.of(readInt(in), readInt(in), readInt(in));
-                    default -> new BigDecimal(in.bigInteger(), checkedScale(readInt(in)));
-                };
+        Object value = switch (scalar) {
+            case INSTANT ->
+                Instant.ofEpochSecond(
+                        in.integer(Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()),
+                        in.integer(0, MAX_NANOS));
+            case DURATION -> Duration.ofSeconds(in.integer(), in.integer(0, MAX_NANOS));
+            case DATE_TIME -> readDateTime(in);
+            case OFFSET_DATE_TIME ->
+                readDateTime(in)
+                        .atOffset(ZoneOffset.ofTotalSeconds((int) in.integer(-MAX_OFFSET_SECONDS, MAX_OFFSET_SECONDS)));
+            case YEAR_MONTH -> readYear(in).atMonth((int) in.integer(1, 12));
+            case PERIOD -> Period.of(readInt(in), readInt(in), readInt(in));
+            default -> new BigDecimal(in.bigInteger(), checkedScale(readInt(in)));
+        };
         in.end();
         return value;
     }

@@ -63,21 +63,20 @@ final class ShapeFormat {
     static Shape read(TupleReader in) {
         in.begin();
         String kind = in.string();
-        Shape shape =
-                switch (kind) {
-                    case "ENUM" -> new Shape.EnumOf(readNames(in));
-                    case "OPTIONAL" -> new Shape.OptionalOf(read(in));
-                    case "LIST" -> new Shape.ListOf(read(in));
-                    case "SET" -> new Shape.SetOf(read(in));
-                    case "MAP" -> new Shape.MapOf(read(in), read(in));
-                    case "RECORD" -> new Shape.RecordOf(readMembers(in));
-                    case "SEALED" -> new Shape.OneOf(readMembers(in));
-                    default ->
-                        Arrays.stream(Shape.Scalar.values())
-                                .filter(scalar -> scalar.name().equals(kind))
-                                .findAny()
-                                .orElseThrow(() -> new CodecException("unknown type " + CodecException.quote(kind)));
-                };
+        Shape shape = switch (kind) {
+            case "ENUM" -> new Shape.EnumOf(readNames(in));
+            case "OPTIONAL" -> new Shape.OptionalOf(read(in));
+            case "LIST" -> new Shape.ListOf(read(in));
+            case "SET" -> new Shape.SetOf(read(in));
+            case "MAP" -> new Shape.MapOf(read(in), read(in));
+            case "RECORD" -> new Shape.RecordOf(readMembers(in));
+            case "SEALED" -> new Shape.OneOf(readMembers(in));
+            default ->
+                Arrays.stream(Shape.Scalar.values())
+                        .filter(scalar -> scalar.name().equals(kind))
+                        .findAny()
+                        .orElseThrow(() -> new CodecException("unknown type " + CodecException.quote(kind)));
+        };
         in.end();
         return shape;
     }

@@ -120,9 +120,10 @@ final class ShapeRules {
                     .mapToObj(i ->
                             memberMismatch(own.fields().get(i), other.fields().get(i), path)));
         } else if (client instanceof Shape.OneOf own && shard instanceof Shape.OneOf other) {
-            return first(own.cases().stream().flatMap(each -> other.cases().stream()
-                    .filter(same -> same.name().equals(each.name()))
-                    .map(same -> memberMismatch(each, same, path))));
+            return first(own.cases().stream()
+                    .flatMap(each -> other.cases().stream()
+                            .filter(same -> same.name().equals(each.name()))
+                            .map(same -> memberMismatch(each, same, path))));
         }
         List<Shape> own = ShapeFormat.elements(client);
         List<Shape> other = ShapeFormat.elements(shard);

@@ -37,10 +37,12 @@ final class MessageMarks {
     }
 
     private List<Mark> of(UUID origin) {
-        return stored.computeIfAbsent(origin, absent -> transaction
-                .get(LedgerKeys.of(LedgerKeys.MARKS, origin))
-                .map(row -> Marks.Row.CODEC.decode(row).marks())
-                .orElse(List.of()));
+        return stored.computeIfAbsent(
+                origin,
+                absent -> transaction
+                        .get(LedgerKeys.of(LedgerKeys.MARKS, origin))
+                        .map(row -> Marks.Row.CODEC.decode(row).marks())
+                        .orElse(List.of()));
     }
 
     private void put(UUID origin, List<Mark> now) {

@@ -139,14 +139,13 @@ final class TupleToJson {
 
     /** Decimals and big integers are strings, because most readers of JSON would round them. */
     private void scalar(Scalar scalar, String text) throws IOException {
-        boolean literal =
-                switch (scalar) {
-                    case BOOLEAN, BYTE, SHORT, INT, YEAR, VOID -> true;
-                    case LONG -> form == Form.ROW;
-                    case DOUBLE, FLOAT -> ScalarText.isFinite(text);
-                    case STRING, BYTES, UUID, INSTANT, DURATION, DECIMAL, BIG_INTEGER -> false;
-                    case DATE, TIME, DATE_TIME, OFFSET_DATE_TIME, CHAR, YEAR_MONTH, PERIOD, URI, LOCALE -> false;
-                };
+        boolean literal = switch (scalar) {
+            case BOOLEAN, BYTE, SHORT, INT, YEAR, VOID -> true;
+            case LONG -> form == Form.ROW;
+            case DOUBLE, FLOAT -> ScalarText.isFinite(text);
+            case STRING, BYTES, UUID, INSTANT, DURATION, DECIMAL, BIG_INTEGER -> false;
+            case DATE, TIME, DATE_TIME, OFFSET_DATE_TIME, CHAR, YEAR_MONTH, PERIOD, URI, LOCALE -> false;
+        };
         if (literal) {
             json.writeRawValue(text);
         } else if (scalar == Scalar.OFFSET_DATE_TIME && form != Form.ROW) {

@@ -85,17 +85,24 @@ public record Catalog(
     /** Describes each way in which this catalog, of a build, differs from the one that a shard has stored for the same version. */
     public List<String> differencesFrom(Catalog stored) {
         return Stream.of(
-                        compare("table", stored.tables, tables, (old, own) -> change("key", old.key, own.key)
-                                .or(() -> change("row", old.row, own.row))),
+                        compare(
+                                "table",
+                                stored.tables,
+                                tables,
+                                (old, own) ->
+                                        change("key", old.key, own.key).or(() -> change("row", old.row, own.row))),
                         compare("index", stored.indexes, indexes, (old, own) -> Optional.empty()),
                         compare(
                                 "outbox",
                                 stored.outboxes,
                                 outboxes,
                                 (old, own) -> change("event", old.event, own.event)),
-                        compare("command", stored.commands, commands, (old, own) -> change(
-                                        "request", old.request, own.request)
-                                .or(() -> change("result", old.result, own.result))),
+                        compare(
+                                "command",
+                                stored.commands,
+                                commands,
+                                (old, own) -> change("request", old.request, own.request)
+                                        .or(() -> change("result", old.result, own.result))),
                         Stream.of("allowImports() was added or removed").filter(text -> imports != stored.imports),
                         Stream.concat(options.stream(), stored.options.stream())
                                 .filter(option -> options.contains(option) != stored.options.contains(option))

@@ -122,13 +122,14 @@ final class Diagnosis {
     }
 
     private Optional<BrokenRule> identityHashes(Baseline baseline, Finding finding) {
-        return baseline.unsteady().map(difference -> baseline(
-                        jvms.withOtherHashes(), baseline.conditions().loading())
-                .unsteady()
-                .map(still -> new BrokenRule(
-                        Finding.NOT_DETERMINISTIC, still.text() + " when the same entries were applied again"))
-                .map(broken -> Suspects.blameThreads(broken, application))
-                .orElseGet(() -> blameHashes(finding, difference)));
+        return baseline.unsteady()
+                .map(difference -> baseline(
+                                jvms.withOtherHashes(), baseline.conditions().loading())
+                        .unsteady()
+                        .map(still -> new BrokenRule(
+                                Finding.NOT_DETERMINISTIC, still.text() + " when the same entries were applied again"))
+                        .map(broken -> Suspects.blameThreads(broken, application))
+                        .orElseGet(() -> blameHashes(finding, difference)));
     }
 
     private static BrokenRule blameHashes(Finding finding, Difference difference) {
@@ -137,12 +138,11 @@ final class Diagnosis {
     }
 
     private static BrokenRule blame(HiddenInput input, Difference difference, String where) {
-        Finding finding =
-                switch (input) {
-                    case CLOCK, RANDOMNESS, STATIC_FIELD ->
-                        difference.inAnswer() ? Finding.QUERY_DIFFERS : Finding.NOT_DETERMINISTIC;
-                    default -> Finding.DIFFERS_BETWEEN_JVMS;
-                };
+        Finding finding = switch (input) {
+            case CLOCK, RANDOMNESS, STATIC_FIELD ->
+                difference.inAnswer() ? Finding.QUERY_DIFFERS : Finding.NOT_DETERMINISTIC;
+            default -> Finding.DIFFERS_BETWEEN_JVMS;
+        };
         return new BrokenRule(finding, difference.text() + " " + where);
     }
 

@@ -217,7 +217,10 @@ final class DrivenLeader implements AutoCloseable {
      */
     List<LogRecord> dueTimers(int most) {
         return StoredTimers.due(
-                replica.system(), nowMillis, new SliceLimits(most, PART_BYTES), record -> NamedKeys.objectionToTimer(
+                replica.system(),
+                nowMillis,
+                new SliceLimits(most, PART_BYTES),
+                record -> NamedKeys.objectionToTimer(
                                 replica.namer(), replica.machine().ownedKeys(), record)
                         .isEmpty());
     }

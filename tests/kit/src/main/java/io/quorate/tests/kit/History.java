@@ -53,9 +53,11 @@ record History(int firstVersion, List<Step> steps, List<Bytes> queries) {
 
     void write(Encoder out) {
         out.i32(firstVersion)
-                .list(steps, (to, step) -> to.list(step.checked(), Encoder::bytes32)
-                        .bytes32(step.batch().encode())
-                        .list(step.asked(), Encoder::bytes32))
+                .list(
+                        steps,
+                        (to, step) -> to.list(step.checked(), Encoder::bytes32)
+                                .bytes32(step.batch().encode())
+                                .list(step.asked(), Encoder::bytes32))
                 .list(queries, Encoder::bytes32);
     }
 

@@ -99,8 +99,9 @@ class LargeResultsTest {
         assertThat(repeat("small")).isEqualTo(small);
         assertThat(repeat("try-39")).isEqualTo(new Committed(new Lsn(42), large(39)));
         assertThat(repeat("try-0"))
-                .isInstanceOfSatisfying(Indeterminate.class, unknown -> assertThat(unknown.forgotten())
-                        .isTrue());
+                .isInstanceOfSatisfying(
+                        Indeterminate.class,
+                        unknown -> assertThat(unknown.forgotten()).isTrue());
         assertThat(repeat("refused")).isInstanceOfSatisfying(Committed.class, first -> {
             assertThat(first.lsn()).isEqualTo(new Lsn(2));
             assertThat(first.result().refused()).isTrue();

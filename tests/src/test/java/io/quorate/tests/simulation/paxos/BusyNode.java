@@ -261,9 +261,11 @@ final class BusyNode implements PeerLiveness.Output {
                 // The message waits for others that can share its packet.
                 post(
                         0,
-                        () -> send(send.to(), node -> node.groups
-                                .get(number)
-                                .step((core, now) -> core.receive(now, id, send.message()))));
+                        () -> send(
+                                send.to(),
+                                node -> node.groups
+                                        .get(number)
+                                        .step((core, now) -> core.receive(now, id, send.message()))));
             } else if (action instanceof Action.Persist persist) {
                 process.after(2, () -> store(persist));
             } else if (action instanceof Action.Load load) {

@@ -163,11 +163,17 @@ final class PaxosCluster {
     /** Retries until a write is acknowledged, and then until a read is. */
     void awaitService(long limitMillis) {
         long writes = simulator.countOf(Milestone.WRITE);
-        await("a write", limitMillis, () -> simulator.countOf(Milestone.WRITE) > writes, () -> anyLeader()
-                .ifPresent(this::write));
+        await(
+                "a write",
+                limitMillis,
+                () -> simulator.countOf(Milestone.WRITE) > writes,
+                () -> anyLeader().ifPresent(this::write));
         long reads = simulator.countOf(Milestone.READ);
-        await("a read", limitMillis, () -> simulator.countOf(Milestone.READ) > reads, () -> anyLeader()
-                .ifPresent(this::read));
+        await(
+                "a read",
+                limitMillis,
+                () -> simulator.countOf(Milestone.READ) > reads,
+                () -> anyLeader().ifPresent(this::read));
     }
 
     /** Checks all that must hold once the faults have ended: progress, equal state and a linearizable history. */
@@ -192,17 +198,19 @@ final class PaxosCluster {
 
     private boolean isSettled() {
         return replicas().stream().noneMatch(ReplicaShell::hasOpenRequests)
-                && members().stream().allMatch(node -> node.shell()
-                        .filter(replica -> replica.core().isIdle()
-                                && !replica.application().isHalted()
-                                && replica.application().state().index() == log.last())
-                        .isPresent());
+                && members().stream()
+                        .allMatch(node -> node.shell()
+                                .filter(replica -> replica.core().isIdle()
+                                        && !replica.application().isHalted()
+                                        && replica.application().state().index() == log.last())
+                                .isPresent());
     }
 
     /** A halted replica continues only from another's checkpoint that is past the entry that it refused. */
     private void offerCheckpoints() {
-        if (members().stream().flatMap(node -> node.shell().stream()).anyMatch(replica -> replica.application()
-                .isHalted())) {
+        if (members().stream()
+                .flatMap(node -> node.shell().stream())
+                .anyMatch(replica -> replica.application().isHalted())) {
             anyLeader().filter(leader -> simulator.chance(0.1)).ifPresent(this::write);
             replicas().forEach(replica -> replica.application().checkpoint(Integer.MAX_VALUE));
         }

@@ -76,8 +76,9 @@ class PaxosScenariosTest {
 
     @Test
     void aNodeThatReturnsFromAPartitionDisturbsNoLeader() {
-        returningNode(node -> cluster.network().isolate(node.host()), node -> cluster.network()
-                .mendAll());
+        returningNode(
+                node -> cluster.network().isolate(node.host()),
+                node -> cluster.network().mendAll());
     }
 
     @Test

@@ -207,8 +207,10 @@ final class ModelCluster {
         int limit = started.size() + 3 * shards.size() + nodes.size();
         for (int before = -1; before < started.size(); simulator.runFor(90_000)) {
             before = started.size();
-            RuleViolation.check(before <= limit, PlannerRule.DOES_NOT_OSCILLATE, () -> started.get(limit)
-                    .summary());
+            RuleViolation.check(
+                    before <= limit,
+                    PlannerRule.DOES_NOT_OSCILLATE,
+                    () -> started.get(limit).summary());
         }
     }
 }

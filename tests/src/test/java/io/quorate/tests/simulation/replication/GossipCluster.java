@@ -186,8 +186,10 @@ final class GossipCluster {
         told.post(() -> told.core.configure(replicas));
         returning.forEach(node -> node.post(() -> node.core.configure(replicas)));
         simulator.runFor(200);
-        await(GossipRule.PROGRESS, () -> members().stream()
-                .allMatch(node -> node.hasJoined() && node.onDisk().equals(told.onDisk())));
+        await(
+                GossipRule.PROGRESS,
+                () -> members().stream()
+                        .allMatch(node -> node.hasJoined() && node.onDisk().equals(told.onDisk())));
         await(GossipRule.REMOVED_PASSES_ON, () -> returning.stream().allMatch(this::hasDeparted));
         endGrace();
         await(GossipRule.PROGRESS, this::isSettled);
@@ -206,10 +208,13 @@ final class GossipCluster {
 
     private void await(GossipRule rule, BooleanSupplier condition) {
         for (int waited = 0; !condition.getAsBoolean(); waited += 50) {
-            RuleViolation.check(waited < 20_000, rule, () -> nodes.values().stream()
-                    .map(node -> "\n" + node.origin + " " + node.core.departure() + " " + node.stored)
-                    .toList()
-                    .toString());
+            RuleViolation.check(
+                    waited < 20_000,
+                    rule,
+                    () -> nodes.values().stream()
+                            .map(node -> "\n" + node.origin + " " + node.core.departure() + " " + node.stored)
+                            .toList()
+                            .toString());
             simulator.runFor(50);
         }
     }

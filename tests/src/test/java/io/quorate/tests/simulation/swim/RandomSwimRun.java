@@ -112,10 +112,13 @@ public final class RandomSwimRun implements Consumer<Simulator> {
         List<String> seed = List.of(cluster.running().get(0).address);
         cluster.running().forEach(host -> host.core.setSeeds(seed));
         cluster.run(20);
-        RuleViolation.check(cluster.within(150, cluster::agrees), SwimRule.ALL_AGREE, () -> cluster.running().stream()
-                .map(host -> host.core.view())
-                .toList()
-                .toString());
+        RuleViolation.check(
+                cluster.within(150, cluster::agrees),
+                SwimRule.ALL_AGREE,
+                () -> cluster.running().stream()
+                        .map(host -> host.core.view())
+                        .toList()
+                        .toString());
         // A probe that began during the faults lasts up to nine periods.
         cluster.run(10);
         cluster.observer = (host, status) -> RuleViolation.check(

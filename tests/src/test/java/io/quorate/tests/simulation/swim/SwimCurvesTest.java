@@ -23,8 +23,9 @@ class SwimCurvesTest {
         List<SwimFigures> rows = Stream.of(32, 128, 1_024, 4_096)
                 .map(members -> measure(members, members < 4_096 ? 100 : 32))
                 .toList();
-        assertThat(rows.subList(1, rows.size())).allSatisfy(row -> assertThat(row.messages())
-                .isCloseTo(rows.get(1).messages(), withinPercentage(5)));
+        assertThat(rows.subList(1, rows.size()))
+                .allSatisfy(
+                        row -> assertThat(row.messages()).isCloseTo(rows.get(1).messages(), withinPercentage(5)));
     }
 
     private static SwimFigures measure(int members, int crashes) {

@@ -44,8 +44,9 @@ class ChunkStoreTest {
     }
 
     private static void assertProblem(Problem problem, org.assertj.core.api.ThrowableAssert.ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(ChunkException.class, e -> assertThat(e.problem())
-                .isEqualTo(problem));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        ChunkException.class, e -> assertThat(e.problem()).isEqualTo(problem));
     }
 
     /** @return steps of the disk */

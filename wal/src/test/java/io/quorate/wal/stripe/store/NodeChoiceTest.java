@@ -74,8 +74,9 @@ class NodeChoiceTest {
             nodesOf(write(world.client(), "a", "raid5:2+1", new byte[1]))
                     .forEach(node -> seats.merge(node, 1, Integer::sum));
         }
-        assertThat(seats.values()).hasSize(12).allSatisfy(held -> assertThat(held)
-                .isBetween(70, 130));
+        assertThat(seats.values())
+                .hasSize(12)
+                .allSatisfy(held -> assertThat(held).isBetween(70, 130));
     }
 
     @Test

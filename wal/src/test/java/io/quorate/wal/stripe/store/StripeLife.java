@@ -252,8 +252,9 @@ final class StripeLife {
         assertThat(survey.unwanted()).isEmpty();
         assertThat(survey.objects().drafts()).isEmpty();
         List<StripedObject> objects = new ArrayList<>(survey.objects().published());
-        assertThat(objects).allSatisfy(object -> assertThat(survey.count(object, Condition.HELD))
-                .isEqualTo(object.seats().size()));
+        assertThat(objects)
+                .allSatisfy(object -> assertThat(survey.count(object, Condition.HELD))
+                        .isEqualTo(object.seats().size()));
         int files = survey.held().values().stream().mapToInt(Map::size).sum();
         assertThat(files)
                 .isEqualTo(objects.stream()

@@ -67,8 +67,9 @@ final class SwitchoverPlanning {
         List<String> back = request.returnAddresses().isEmpty() ? primary.addresses() : request.returnAddresses();
         List<SlotCommand> moved =
                 new ArrayList<>(List.of(ShardLeader.copyOf(chosen, retarget(target, back, primary.id, standby.id))));
-        slots.stream().filter(slot -> !slot.equals(chosen)).forEach(slot -> move(slot, standby, request.endSlots())
-                .ifPresent(moved::add));
+        slots.stream()
+                .filter(slot -> !slot.equals(chosen))
+                .forEach(slot -> move(slot, standby, request.endSlots()).ifPresent(moved::add));
         Optional<HandOverPlan.Arbiter> arbiter = arbiterToMove(standby, state);
         // An unfinished plan is the last record of an arbiter that it has released.
         boolean forgetsArbiter = arbiter.isEmpty()

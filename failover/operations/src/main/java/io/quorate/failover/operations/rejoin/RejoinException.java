@@ -31,12 +31,11 @@ public final class RejoinException extends RuntimeException {
 
     /** Returns it as the library and HTTP report it. */
     public AdminException asAdminException() {
-        AdminError error =
-                switch (reason) {
-                    case REFUSED, FILE_EXISTS -> AdminError.REFUSED;
-                    case UNAVAILABLE -> AdminError.BEHIND;
-                    case NOT_SAVED -> AdminError.FAILED;
-                };
+        AdminError error = switch (reason) {
+            case REFUSED, FILE_EXISTS -> AdminError.REFUSED;
+            case UNAVAILABLE -> AdminError.BEHIND;
+            case NOT_SAVED -> AdminError.FAILED;
+        };
         return new AdminException(error, getMessage(), this);
     }
 

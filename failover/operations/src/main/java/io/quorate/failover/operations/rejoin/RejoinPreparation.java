@@ -54,9 +54,12 @@ public final class RejoinPreparation {
             }
             listener.note(cluster.forget(unfinished.get()));
         }
-        return formerPrimary(cluster, options.dropFiles(), keep).save(options, keep, listener, () -> cluster.record()
-                .map(ShardRecord::declared)
-                .orElse(DeclaredVoters.NONE));
+        return formerPrimary(cluster, options.dropFiles(), keep)
+                .save(
+                        options,
+                        keep,
+                        listener,
+                        () -> cluster.record().map(ShardRecord::declared).orElse(DeclaredVoters.NONE));
     }
 
     /** It also fails if another operation has the shard, so that nothing is saved in vain. */

@@ -223,20 +223,19 @@ final class HandOverSimulation {
         ModelTask switchover = new ModelTask(false, world.home, ORDERS);
         ModelTask replace = new ModelTask(ModelTask.Kind.REPLACE, world.home, ORDERS);
         ModelTask drain = new ModelTask(ModelTask.Kind.DRAIN, world.home, ORDERS);
-        List<ModelTask> tasks =
-                switch (scenario) {
-                    case SPLIT, ABORTED_SPLIT -> List.of(split);
-                    case SWITCHOVER, ABORTED_SWITCHOVER -> List.of(switchover);
-                    case TWO_SPLITS_OF_ONE_SHARD -> List.of(split, split);
-                    case TWO_SPLITS_OF_ONE_ROUTE -> List.of(split, new ModelTask(true, world.home, CARTS));
-                    case TWO_SWITCHOVERS -> List.of(switchover, switchover);
-                    case SWITCHOVER_AND_BACK -> List.of(switchover, new ModelTask(false, world.remote, ORDERS));
-                    case SPLIT_AND_SWITCHOVER -> List.of(split, switchover);
-                    case REPLACE -> List.of(replace);
-                    case DRAIN -> List.of(drain);
-                    case SPLIT_AND_REPLACE -> List.of(split, replace);
-                    case DRAIN_AND_SPLIT -> List.of(drain, split);
-                };
+        List<ModelTask> tasks = switch (scenario) {
+            case SPLIT, ABORTED_SPLIT -> List.of(split);
+            case SWITCHOVER, ABORTED_SWITCHOVER -> List.of(switchover);
+            case TWO_SPLITS_OF_ONE_SHARD -> List.of(split, split);
+            case TWO_SPLITS_OF_ONE_ROUTE -> List.of(split, new ModelTask(true, world.home, CARTS));
+            case TWO_SWITCHOVERS -> List.of(switchover, switchover);
+            case SWITCHOVER_AND_BACK -> List.of(switchover, new ModelTask(false, world.remote, ORDERS));
+            case SPLIT_AND_SWITCHOVER -> List.of(split, switchover);
+            case REPLACE -> List.of(replace);
+            case DRAIN -> List.of(drain);
+            case SPLIT_AND_REPLACE -> List.of(split, replace);
+            case DRAIN_AND_SPLIT -> List.of(drain, split);
+        };
         if (tasks.get(0).equals(switchover)) {
             attachStandby();
             families.get(0).hasArbiter = (seed & 4) != 0;

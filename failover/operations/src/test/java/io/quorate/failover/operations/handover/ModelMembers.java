@@ -22,8 +22,12 @@ record ModelMembers(ModelCaller caller, ModelCluster cluster, Predicate<String> 
 
     @Override
     public List<ShardMembers> all() {
-        return caller.send(
-                new Call<>("members", cluster, ShardId.METADATA, false, () -> cluster.shards.values().stream()
+        return caller.send(new Call<>(
+                "members",
+                cluster,
+                ShardId.METADATA,
+                false,
+                () -> cluster.shards.values().stream()
                         .filter(shard -> shard.state == State.ACTIVE)
                         .map(ModelMembers::of)
                         .toList()));

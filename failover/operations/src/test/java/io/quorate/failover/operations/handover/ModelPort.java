@@ -60,9 +60,12 @@ record ModelPort(ModelWorld world, ModelCluster cluster, Network network) implem
     public <Q, R> R call(ShardId shard, AdminOperation<Q, R> operation, Q request, Duration timeout) {
         boolean changes = operation.effect() == AdminOperation.Effect.CHANGE
                 && !(request instanceof ShardOps.Create create && create.dryRun());
-        return network.send(new Call<>(operation.name(), cluster, shard, changes, () -> operation
-                .reply()
-                .cast(cluster.answer(shard, operation, request))));
+        return network.send(new Call<>(
+                operation.name(),
+                cluster,
+                shard,
+                changes,
+                () -> operation.reply().cast(cluster.answer(shard, operation, request))));
     }
 
     @Override
@@ -87,10 +90,13 @@ record ModelPort(ModelWorld world, ModelCluster cluster, Network network) implem
 
     @Override
     public List<ReplicaStatus> replicas() {
-        return read("replicas", ShardId.METADATA, () -> cluster.shards.keySet().stream()
-                .flatMap(name -> cluster.find(name).stream())
-                .map(ModelShard::status)
-                .toList());
+        return read(
+                "replicas",
+                ShardId.METADATA,
+                () -> cluster.shards.keySet().stream()
+                        .flatMap(name -> cluster.find(name).stream())
+                        .map(ModelShard::status)
+                        .toList());
     }
 
     @Override

@@ -60,18 +60,22 @@ class OperationSimulationTest {
     @Test
     void anOperationFinishesOrLetsWritesGoOnIfAnyCallFails() {
         for (Fault fault : NETWORK_FAULTS) {
-            atEveryCall(PLAIN, fault, run -> assertThat(run.outcomes)
-                    .as(run::toString)
-                    .containsAnyOf("DONE", "FAILED"));
+            atEveryCall(
+                    PLAIN,
+                    fault,
+                    run -> assertThat(run.outcomes).as(run::toString).containsAnyOf("DONE", "FAILED"));
         }
     }
 
     @Test
     void anAbortFinishesWithoutAnOperatorAfterAFaultAtAnyCall() {
         for (Fault fault : EnumSet.complementOf(EnumSet.of(Fault.NONE, Fault.ABORTED, Fault.OVERTAKEN))) {
-            atEveryCall(ABORTED, fault, run -> assertThat(run.tookWritesUnattended)
-                    .as(run::toString)
-                    .isTrue());
+            atEveryCall(
+                    ABORTED,
+                    fault,
+                    run -> assertThat(run.tookWritesUnattended)
+                            .as(run::toString)
+                            .isTrue());
         }
     }
 

@@ -48,9 +48,11 @@ final class SiteRules {
         for (ModelSite site : sites.all) {
             if (!site.lost) {
                 keys.addAll(site.kept);
-                site.all().stream().filter(counts).forEach(replica -> replica.shard().rows.stream()
-                        .filter(replica.range::has)
-                        .forEach(keys::add));
+                site.all().stream()
+                        .filter(counts)
+                        .forEach(replica -> replica.shard().rows.stream()
+                                .filter(replica.range::has)
+                                .forEach(keys::add));
             }
         }
         return keys;
@@ -158,8 +160,10 @@ final class SiteRules {
     }
 
     private static Optional<Side> primaryOf(ModelReplica standby) {
-        return standby.neighbors().own().linkOf(standby.member().side()).map(link -> link.attachment()
-                .primary());
+        return standby.neighbors()
+                .own()
+                .linkOf(standby.member().side())
+                .map(link -> link.attachment().primary());
     }
 
     int promotionCount() {
@@ -214,8 +218,10 @@ final class SiteRules {
     }
 
     private static boolean haveRivals(ModelSite site, List<ModelReplica> primaries) {
-        return primaries.stream().filter(own -> own.site == site).anyMatch(own -> primaries.stream()
-                .anyMatch(other -> other.site != site && other.range.overlaps(own.range)));
+        return primaries.stream()
+                .filter(own -> own.site == site)
+                .anyMatch(own ->
+                        primaries.stream().anyMatch(other -> other.site != site && other.range.overlaps(own.range)));
     }
 
     private void checkPair(ModelReplica one, ModelReplica other) {
@@ -242,9 +248,11 @@ final class SiteRules {
     /** Returns true if the family of a shard, or of one that was split or replaced in its cluster, has the other as a side. */
     private static boolean knows(ModelReplica one, ModelReplica other) {
         Neighbors neighbors = one.neighbors();
-        Stream<ShardId> predecessors = neighbors.predecessors().stream().filter(shard -> new Endings(
-                        neighbors.families().get(shard))
-                .isSuccessorOf(new Side(one.site.cluster.id, shard), one.shard().history()));
+        Stream<ShardId> predecessors = neighbors.predecessors().stream()
+                .filter(shard -> new Endings(neighbors.families().get(shard))
+                        .isSuccessorOf(
+                                new Side(one.site.cluster.id, shard),
+                                one.shard().history()));
         return Stream.concat(Stream.of(one.id), predecessors)
                 .flatMap(shard -> neighbors.families().getOrDefault(shard, Family.EMPTY).sites().stream())
                 .anyMatch(site -> site.side().equals(other.member().side()));

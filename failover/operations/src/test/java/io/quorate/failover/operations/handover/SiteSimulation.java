@@ -95,8 +95,10 @@ final class SiteSimulation {
         add("back up", 2, (shard, other) -> backups.backUp(shard.site));
         add("restore", 8, (shard, other) -> other.up && backups.restore(other));
         add("rejoin", 4, (shard, other) -> new SiteRejoin(shard, () -> {}).run(false, false));
-        add("rejoin beside a promotion", 4, (shard, other) -> new SiteRejoin(shard, () -> race(shard))
-                .run(false, true));
+        add(
+                "rejoin beside a promotion",
+                4,
+                (shard, other) -> new SiteRejoin(shard, () -> race(shard)).run(false, true));
         add("follow advice", 2, (shard, other) -> takeAdvisedStep());
     }
 
@@ -210,8 +212,9 @@ final class SiteSimulation {
             ModelSite other =
                     pick(sites.all.stream().filter(any -> any != shard.site).toList());
             Action action = pick(actions);
-            if (attempt(action.name() + " " + shard + " " + other, () -> action.effect()
-                    .test(shard, other))) {
+            if (attempt(
+                    action.name() + " " + shard + " " + other,
+                    () -> action.effect().test(shard, other))) {
                 outcomes.add(action.name());
                 return;
             }

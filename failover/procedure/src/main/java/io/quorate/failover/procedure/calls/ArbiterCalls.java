@@ -84,9 +84,11 @@ public final class ArbiterCalls {
         Setup setup =
                 new Setup(primary, arbiter.shard(), arbiter.slot(), arbiter.promoteAfterMillis(), arbiter.addresses());
         calls.onLeader(primary, SET, setup, deadline);
-        return Attempts.settled(deadline, "the first leases", status, now -> now.map(problems)
-                        .orElse(List.of())
-                        .isEmpty())
+        return Attempts.settled(
+                        deadline,
+                        "the first leases",
+                        status,
+                        now -> now.map(problems).orElse(List.of()).isEmpty())
                 .orElseThrow(() -> new AdminException(
                         AdminError.CONFLICT, "the arbiter of shard " + primary + " was removed meanwhile"));
     }

@@ -250,8 +250,10 @@ final class ReaderCore {
         }
         if (!unrouted.isEmpty()) {
             search.want(now);
-            search.hopeless(shard, now, settings.patienceNanos()).ifPresent(rejected -> List.copyOf(unrouted)
-                    .forEach(query -> end(query, new ReadAnswer.Refused(rejected.reason(), rejected.message()))));
+            search.hopeless(shard, now, settings.patienceNanos())
+                    .ifPresent(rejected -> List.copyOf(unrouted)
+                            .forEach(query ->
+                                    end(query, new ReadAnswer.Refused(rejected.reason(), rejected.message()))));
             routeAgain(now);
         }
     }

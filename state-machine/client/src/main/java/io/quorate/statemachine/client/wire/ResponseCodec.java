@@ -138,9 +138,10 @@ public final class ResponseCodec {
     }
 
     private static void encodeLocation(Location location, Encoder out) {
-        location.floor().ifPresent(floor -> out.u8(GENERATION)
-                .u64(floor.era().value())
-                .u64(floor.generation().value()));
+        location.floor()
+                .ifPresent(floor -> out.u8(GENERATION)
+                        .u64(floor.era().value())
+                        .u64(floor.generation().value()));
         out.u8(location.ordering() == Ordering.TOTAL ? LOCATION : MULTI_MASTER).u64(location.id());
         out.text16(location.self().map(PeerId::toString).orElse(""));
         location.life().ifPresent(out::uuid);

@@ -101,9 +101,13 @@ public final class DiskRoom {
 
     /** Returns the size of a copy of a shard, as its leader first reported it; 0 if that does not say. */
     private long copyBytes(ShardId shard) {
-        return copyBytes.computeIfAbsent(shard, unasked -> spaces.of(
-                        calls.awaitLeaderOrMaster(shard, calls.deadline()).address(), shard)
-                .map(NodeOps.Space::copyBytes)
-                .orElse(0L));
+        return copyBytes.computeIfAbsent(
+                shard,
+                unasked -> spaces.of(
+                                calls.awaitLeaderOrMaster(shard, calls.deadline())
+                                        .address(),
+                                shard)
+                        .map(NodeOps.Space::copyBytes)
+                        .orElse(0L));
     }
 }

@@ -105,9 +105,12 @@ public final class EntrySkipping {
 
     /** A standby is only sent entries that its primary has applied, and may have acknowledged. */
     private boolean isStandby(ShardId shard, Peer halted, long deadline) {
-        return calls.eventually(deadline, "the status of " + halted.id().node(), () -> calls.replicaOn(shard, halted)
-                        .orElseThrow(
-                                () -> new AdminException("BEHIND", halted.id().node() + " does not report " + shard)))
+        return calls.eventually(
+                        deadline,
+                        "the status of " + halted.id().node(),
+                        () -> calls.replicaOn(shard, halted)
+                                .orElseThrow(() ->
+                                        new AdminException("BEHIND", halted.id().node() + " does not report " + shard)))
                 .standby()
                 .orElse(false);
     }

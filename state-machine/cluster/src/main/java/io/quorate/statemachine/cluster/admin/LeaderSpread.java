@@ -50,15 +50,16 @@ public final class LeaderSpread {
 
     private static List<NodeId> successors(
             ReplicaStatus leader, List<ReplicaStatus> replicas, Set<NodeId> inMaintenance) {
-        return LeaderChoice.voluntary(leader.peers().stream().flatMap(peer -> replicas.stream()
-                .filter(replica -> replica.self().equals(peer.id()))
-                .map(ReplicaFitness::of)
-                .map(fitness -> new LeaderChoice.Contender(
-                        peer.id().node(),
-                        peer.role(),
-                        fitness.grade(),
-                        inMaintenance.contains(peer.id().node()),
-                        fitness.lagEntries()))));
+        return LeaderChoice.voluntary(leader.peers().stream()
+                .flatMap(peer -> replicas.stream()
+                        .filter(replica -> replica.self().equals(peer.id()))
+                        .map(ReplicaFitness::of)
+                        .map(fitness -> new LeaderChoice.Contender(
+                                peer.id().node(),
+                                peer.role(),
+                                fitness.grade(),
+                                inMaintenance.contains(peer.id().node()),
+                                fitness.lagEntries()))));
     }
 
     /**

@@ -61,8 +61,10 @@ public final class UndeliveredMessages {
         Map<String, Route> routes =
                 calls.onMetadata(ShardOps.ROUTES, AdminOperation.EMPTY).routes();
         for (ShardId shard : shards) {
-            new SendingRoutes(shard, routes).byName().values().forEach(route -> route.shards()
-                    .forEach(peer -> involved.putIfAbsent(peer, route)));
+            new SendingRoutes(shard, routes)
+                    .byName()
+                    .values()
+                    .forEach(route -> route.shards().forEach(peer -> involved.putIfAbsent(peer, route)));
             if (!involved.containsKey(shard) && senders.find(shard).isPresent()) {
                 involved.put(shard, new HashRing(List.of(shard)));
                 routeless.add(shard);

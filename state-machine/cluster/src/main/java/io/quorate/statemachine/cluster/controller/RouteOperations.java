@@ -41,8 +41,9 @@ public final class RouteOperations {
     /** Returns the routes that have not ended. Any replica of the metadata may call this. */
     public static Map<String, Route> present(MetadataShard metadata) {
         Map<String, Route> routes = new TreeMap<>();
-        metadata.list(RouteJson.PREFIX).forEach((key, document) -> RouteJson.find(document)
-                .ifPresent(route -> routes.put(key.substring(RouteJson.PREFIX.length()), route)));
+        metadata.list(RouteJson.PREFIX)
+                .forEach((key, document) -> RouteJson.find(document)
+                        .ifPresent(route -> routes.put(key.substring(RouteJson.PREFIX.length()), route)));
         return routes;
     }
 

@@ -57,12 +57,11 @@ public final class MetadataFacts {
                 : ReplicaRoster.founding(shard.peers());
         Map<PeerId, Long> joined = new HashMap<>();
         roster.joined().forEach((peer, version) -> joined.put(peer.id(), version));
-        ShardFact.Stage stage =
-                switch (record.state()) {
-                    case CREATING, ACTIVE -> ShardFact.Stage.ACTIVE;
-                    case REMOVING -> ShardFact.Stage.REMOVING;
-                    case REMOVED -> ShardFact.Stage.REMOVED;
-                };
+        ShardFact.Stage stage = switch (record.state()) {
+            case CREATING, ACTIVE -> ShardFact.Stage.ACTIVE;
+            case REMOVING -> ShardFact.Stage.REMOVING;
+            case REMOVED -> ShardFact.Stage.REMOVED;
+        };
         return ShardFact.of(shard.generation(), stage, gossip ? roster.version() : lsn, joined);
     }
 }

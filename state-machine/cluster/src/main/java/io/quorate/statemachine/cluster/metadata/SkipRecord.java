@@ -55,12 +55,11 @@ public record SkipRecord(
 
     /** Returns the record from which a replica's mark came. */
     public static SkipRecord of(ShardDescriptor shard, SkipMark mark) {
-        State state =
-                switch (mark.state()) {
-                    case HELD -> State.PROPOSED;
-                    case SKIPPED -> State.DECIDED;
-                    case RELEASED -> State.WITHDRAWN;
-                };
+        State state = switch (mark.state()) {
+            case HELD -> State.PROPOSED;
+            case SKIPPED -> State.DECIDED;
+            case RELEASED -> State.WITHDRAWN;
+        };
         return proposed(shard, mark.lsn(), mark.attempt()).with(state, mark.checksum());
     }
 
@@ -113,12 +112,11 @@ public record SkipRecord(
 
     /** Returns the mark that a replica keeps of this record. */
     public SkipMark mark() {
-        SkipMark.State mark =
-                switch (state) {
-                    case PROPOSED -> SkipMark.State.HELD;
-                    case DECIDED -> SkipMark.State.SKIPPED;
-                    case WITHDRAWN -> SkipMark.State.RELEASED;
-                };
+        SkipMark.State mark = switch (state) {
+            case PROPOSED -> SkipMark.State.HELD;
+            case DECIDED -> SkipMark.State.SKIPPED;
+            case WITHDRAWN -> SkipMark.State.RELEASED;
+        };
         return new SkipMark(lsn, attempt, mark, checksum);
     }
 

@@ -273,7 +273,8 @@ public final class ClusterCalls implements AutoCloseable {
                 .completeOnTimeout(null, SeedPoll.GENERATION_GRACE_NANOS, TimeUnit.NANOSECONDS)
                 .join();
         return new NodeWalk(
-                named, address -> (asked.containsKey(address) ? asked.get(address) : askStatus(address, wanted, step))
+                named,
+                address -> (asked.containsKey(address) ? asked.get(address) : askStatus(address, wanted, step))
                         .thenApply(status -> {
                             NodeStatus own = binding.checked(address, status.cluster(), status);
                             unanswered = false;

@@ -56,8 +56,9 @@ public final class NodeProblems {
     }
 
     private static Optional<ReplicaProblem> problemOf(NodeStatus status, ShardId shard) {
-        return status.replica(shard).flatMap(ReplicaStatus::classifiedProblem).or(() -> Optional.ofNullable(
-                        status.unopened().get(shard.value()))
-                .map(ReplicaProblem::failed));
+        return status.replica(shard)
+                .flatMap(ReplicaStatus::classifiedProblem)
+                .or(() -> Optional.ofNullable(status.unopened().get(shard.value()))
+                        .map(ReplicaProblem::failed));
     }
 }

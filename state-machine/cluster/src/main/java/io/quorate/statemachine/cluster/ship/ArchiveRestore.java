@@ -289,9 +289,11 @@ public final class ArchiveRestore {
                         && piece.kind() == Kind.LOG
                         && piece.first().compareTo(there) <= 0
                         && piece.last().compareTo(there) >= 0) {
-                    archive.read(piece, record -> ShippedEntries.decode(record.payload()).entries().stream()
-                            .filter(entry -> entry.lsn().equals(there))
-                            .forEach(entry -> admitted[0] |= until.admits(entry)));
+                    archive.read(
+                            piece,
+                            record -> ShippedEntries.decode(record.payload()).entries().stream()
+                                    .filter(entry -> entry.lsn().equals(there))
+                                    .forEach(entry -> admitted[0] |= until.admits(entry)));
                 }
             }
             if (!admitted[0]) {

@@ -105,8 +105,9 @@ final class HttpStandbyLink implements StandbyLink {
     /** The token of a receiver that refused this very request, since it was sealed for another one. */
     private Optional<String> introduced(HttpResponse<byte[]> response, String nonce) {
         String signature = response.headers().firstValue(ShipSeal.SIGNATURE).orElse("");
-        return response.headers().firstValue(ShipSeal.RECEIVER).filter(token -> how.seal()
-                .isIntroduction(nonce, token, signature));
+        return response.headers()
+                .firstValue(ShipSeal.RECEIVER)
+                .filter(token -> how.seal().isIntroduction(nonce, token, signature));
     }
 
     /** A node that does not accept a certificate hangs up without a word. */

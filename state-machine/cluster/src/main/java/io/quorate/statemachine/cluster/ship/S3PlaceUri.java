@@ -20,9 +20,10 @@ public final class S3PlaceUri {
     /** Returns the URI that names exactly this place. */
     public static String encode(String place) {
         return place.startsWith(SCHEME)
-                ? NOT_IN_A_PATH.matcher(place).replaceAll(found -> URLEncoder.encode(
-                                found.group(), StandardCharsets.UTF_8)
-                        .replace("+", "%20"))
+                ? NOT_IN_A_PATH
+                        .matcher(place)
+                        .replaceAll(found -> URLEncoder.encode(found.group(), StandardCharsets.UTF_8)
+                                .replace("+", "%20"))
                 : place;
     }
 

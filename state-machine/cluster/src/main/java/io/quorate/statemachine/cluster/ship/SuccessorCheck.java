@@ -73,11 +73,13 @@ final class SuccessorCheck {
 
     /** A slot may lead to the copy of a drill, or to the standby of a half, so the slots count only if the lineage knows no successor. */
     private List<ShipTarget> targets(Optional<ShipTarget> successor) {
-        return successor.map(List::of).orElseGet(() -> shard.slots().stream()
-                .map(SlotStatus::slot)
-                .filter(slot -> !slot.target().isEmpty() && !ArchiveTarget.isOne(slot.target()))
-                .map(slot -> ShipTarget.parse(slot.target()))
-                .toList());
+        return successor
+                .map(List::of)
+                .orElseGet(() -> shard.slots().stream()
+                        .map(SlotStatus::slot)
+                        .filter(slot -> !slot.target().isEmpty() && !ArchiveTarget.isOne(slot.target()))
+                        .map(slot -> ShipTarget.parse(slot.target()))
+                        .toList());
     }
 
     private static Optional<String> objectionOfAll(CompletionService<Optional<String>> answers, int count)

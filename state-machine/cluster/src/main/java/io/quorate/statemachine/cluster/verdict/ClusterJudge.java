@@ -247,15 +247,14 @@ final class ClusterJudge {
         node.damaged().forEach((shard, why) -> addOfReplica(Code.REPLICA_DAMAGED, name, shard, why));
         node.stale().forEach(text -> add(Code.STALE_STATE, name, "", text));
         for (NodeStatus.Lapse lapse : node.lapses()) {
-            Code code =
-                    switch (lapse.kind()) {
-                        case "archive" -> Code.ARCHIVE_STOPPED;
-                        case "log" -> Code.LOG_RETAINED;
-                        case "slot" -> Code.SLOT_INVALIDATED;
-                        case "arbiter" -> Code.ARBITER_PROBLEM;
-                        case "hand-over" -> Code.HANDOVER_UNFINISHED;
-                        default -> Code.STANDBY_STOPPED;
-                    };
+            Code code = switch (lapse.kind()) {
+                case "archive" -> Code.ARCHIVE_STOPPED;
+                case "log" -> Code.LOG_RETAINED;
+                case "slot" -> Code.SLOT_INVALIDATED;
+                case "arbiter" -> Code.ARBITER_PROBLEM;
+                case "hand-over" -> Code.HANDOVER_UNFINISHED;
+                default -> Code.STANDBY_STOPPED;
+            };
             String shard = lapse.shard().value();
             if (code == Code.HANDOVER_UNFINISHED && serving.get(name) == node && runsOperationOn(node, shard)) {
                 continue;
@@ -304,9 +303,10 @@ final class ClusterJudge {
     /** Finds the nodes that answer at one address while others look for them at another. */
     private void findMoves() {
         Map<PeerId, Set<String>> answersAt = new HashMap<>();
-        census.nodes().forEach(node -> answersAt
-                .computeIfAbsent(node.peer(), peer -> new TreeSet<>())
-                .add(node.address()));
+        census.nodes()
+                .forEach(node -> answersAt
+                        .computeIfAbsent(node.peer(), peer -> new TreeSet<>())
+                        .add(node.address()));
         for (Peer sought : namedPeers().toList()) {
             Set<String> found = answersAt.getOrDefault(sought.id(), Set.of(sought.address()));
             String name = sought.id().node().value();
@@ -333,11 +333,12 @@ final class ClusterJudge {
                 }
             }
         }
-        return recordedGeneration(shard).flatMap(recorded -> writable.stream()
-                .filter(replica -> !replica.generation().equals(recorded))
-                .findFirst()
-                .map(replica -> shard + " is served by " + describe(replica) + ", but the metadata has generation "
-                        + recorded));
+        return recordedGeneration(shard)
+                .flatMap(recorded -> writable.stream()
+                        .filter(replica -> !replica.generation().equals(recorded))
+                        .findFirst()
+                        .map(replica -> shard + " is served by " + describe(replica)
+                                + ", but the metadata has generation " + recorded));
     }
 
     private static String describe(ReplicaStatus replica) {

@@ -73,8 +73,9 @@ class LeaderSpreadTest {
         List<Led> after = after(all, LeaderSpread.moves(all));
         Map<NodeId, Integer> leads = new HashMap<>();
         after.forEach(shard -> leads.merge(shard.leader(), 1, Integer::sum));
-        assertThat(after).allSatisfy(shard -> assertThat(shard.voters())
-                .contains(shard.leader())
-                .allMatch(voter -> leads.getOrDefault(voter, 0) + 1 >= leads.get(shard.leader())));
+        assertThat(after)
+                .allSatisfy(shard -> assertThat(shard.voters())
+                        .contains(shard.leader())
+                        .allMatch(voter -> leads.getOrDefault(voter, 0) + 1 >= leads.get(shard.leader())));
     }
 }

@@ -41,8 +41,9 @@ class NodeRecordTest {
         NodeRecord removed = NEW.remove();
         assertThat(removed.isRegistered()).isFalse();
         assertThatThrownBy(() -> removed.registered(FIRST, ADDRESS))
-                .isInstanceOfSatisfying(AdminException.class, refusal -> assertThat(refusal.error())
-                        .isEqualTo("REMOVED_NODE"))
+                .isInstanceOfSatisfying(
+                        AdminException.class,
+                        refusal -> assertThat(refusal.error()).isEqualTo("REMOVED_NODE"))
                 .hasMessageContaining(FIRST + " was removed");
         NodeRecord back = removed.registered(SECOND, ADDRESS);
         assertThat(back.isRegistered()).isTrue();

@@ -28,10 +28,12 @@ class BatchingTest {
                 .toList();
 
         List<LogEntry> batch = new Batching(entries, bytes, Duration.ofSeconds(1))
-                .fill(inTime.subList(0, 1), (last, room) -> inTime.stream()
-                        .skip(last.lsn().value())
-                        .limit(1)
-                        .toList());
+                .fill(
+                        inTime.subList(0, 1),
+                        (last, room) -> inTime.stream()
+                                .skip(last.lsn().value())
+                                .limit(1)
+                                .toList());
 
         assertThat(batch).isEqualTo(inTime.subList(0, expected));
     }

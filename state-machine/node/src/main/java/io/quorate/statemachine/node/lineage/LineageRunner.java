@@ -101,8 +101,10 @@ final class LineageRunner {
                 work.add(change(demote.shard(), () -> demote(demote)));
             } else if (action instanceof LineageAction.CatchUp catchUp) {
                 ShardDescriptor shard = catchUp.shard();
-                work.add(change(shard, () -> port.catchUp(shard)
-                        .thenCompose(done -> run(root, new LineageEvent.CaughtUp(shard.shard())))));
+                work.add(change(
+                        shard,
+                        () -> port.catchUp(shard)
+                                .thenCompose(done -> run(root, new LineageEvent.CaughtUp(shard.shard())))));
             } else if (action instanceof LineageAction.StandDown standDown) {
                 work.add(standDown(root, standDown));
             } else if (action instanceof LineageAction.RecordLosses due) {
@@ -200,10 +202,13 @@ final class LineageRunner {
     Map<Partner, FamilyNote.Answer> probe(List<Partner> partners, long millis) {
         Map<Partner, FamilyNote.Answer> answers = new ConcurrentHashMap<>();
         await(
-                call(partners, (link, partner) -> send(link, partner, Family.EMPTY)
-                        .answer()
-                        .filter(answer -> answer.cluster().equals(partner.side().cluster()))
-                        .ifPresent(answer -> answers.put(partner, answer))),
+                call(
+                        partners,
+                        (link, partner) -> send(link, partner, Family.EMPTY)
+                                .answer()
+                                .filter(answer ->
+                                        answer.cluster().equals(partner.side().cluster()))
+                                .ifPresent(answer -> answers.put(partner, answer))),
                 millis);
         return Map.copyOf(answers);
     }

@@ -30,9 +30,10 @@ public record SavedFamily(FamilyKey key, Family family, ShardRole role) {
     /** Returns true if this is the family of a shard that was split or replaced in its cluster, and the other one is that of a successor. */
     public boolean precedes(SavedFamily other) {
         return role == ShardRole.NONE
-                && other.family.promotions().stream().anyMatch(promotion -> new Endings(family)
-                        .predecessorOf(promotion.history())
-                        .isPresent());
+                && other.family.promotions().stream()
+                        .anyMatch(promotion -> new Endings(family)
+                                .predecessorOf(promotion.history())
+                                .isPresent());
     }
 
     /** A primary that was demoted without a successor no longer serves, so its answer as a standby must not make a restore a test copy. */

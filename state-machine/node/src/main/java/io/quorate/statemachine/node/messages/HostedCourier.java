@@ -97,9 +97,10 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
     /** Any committed state will do. A message waits for the synchronous standbys, so that a promotion cannot undo its sending. */
     @Override
     public CompletableFuture<QueryResult> read(Bytes query) {
-        return waking(replica.query(query, ReadConsistency.EVENTUAL, TIMEOUT).thenCompose(answer -> replica.shipping()
-                .awaitStandbys(answer.applied(), TIMEOUT)
-                .thenApply(done -> answer)));
+        return waking(replica.query(query, ReadConsistency.EVENTUAL, TIMEOUT)
+                .thenCompose(answer -> replica.shipping()
+                        .awaitStandbys(answer.applied(), TIMEOUT)
+                        .thenApply(done -> answer)));
     }
 
     @Override

@@ -51,8 +51,9 @@ public final class AuthorityOperations {
 
     /** Publishes the facts of this node's replica of the metadata, if it has one and that has changed. */
     public void publish() {
-        node.host().ifPresent(host -> host.find(MetadataShard.ID)
-                .ifPresent(metadata -> publish(metadata, host.authority())));
+        node.host()
+                .ifPresent(
+                        host -> host.find(MetadataShard.ID).ifPresent(metadata -> publish(metadata, host.authority())));
     }
 
     private void publish(ManagedShard replica, NodeAuthority authority) {

@@ -85,9 +85,10 @@ final class ChangeOperations {
 
     /** Returns the LSN of the request's position; empty if that is of another history. */
     private static Optional<Lsn> ownPosition(ManagedShard shard, LogOps.Watch request) {
-        return request.group().filter(shard.descriptor().groupId()::equals).flatMap(group -> shard.shipping()
-                .numbering()
-                .lsnOf(request.after().value()));
+        return request.group()
+                .filter(shard.descriptor().groupId()::equals)
+                .flatMap(group ->
+                        shard.shipping().numbering().lsnOf(request.after().value()));
     }
 
     private static AdminException replaced(LogOps.Watch request) {

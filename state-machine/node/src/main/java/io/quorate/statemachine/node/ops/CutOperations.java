@@ -62,8 +62,10 @@ final class CutOperations {
                                 Runnable::run)))
                 .copy();
         try {
-            return new BackupOps.Fixed(copy, copy.map(begun -> answer.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
-                    .join()));
+            return new BackupOps.Fixed(
+                    copy,
+                    copy.map(begun -> answer.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                            .join()));
         } catch (CompletionException e) {
             copy.ifPresent(snapshots::end);
             throw new AdminException(

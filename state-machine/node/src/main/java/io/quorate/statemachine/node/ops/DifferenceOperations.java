@@ -73,26 +73,28 @@ record DifferenceOperations(LocalNode node, Supplier<ShardHost> shards) {
 
     private List<ClusterFinding> findings() {
         return node.host().stream()
-                .flatMap(host -> host.all().stream().flatMap(replica -> new DifferingReplicas(host)
-                        .of(replica.descriptor().groupId()).map(found -> finding(replica, found)).stream()))
+                .flatMap(host -> host.all().stream()
+                        .flatMap(replica -> new DifferingReplicas(host)
+                                .of(replica.descriptor().groupId()).map(found -> finding(replica, found)).stream()))
                 .toList();
     }
 
     private List<ClusterFinding> journalFindings() {
         String self = node.identity().node().value();
         List<ClusterFinding> findings = new ArrayList<>();
-        node.host().ifPresent(host -> host.all().forEach(replica -> {
-            String shard = replica.descriptor().shard().value();
-            new DifferingReplicas(host)
-                    .journalFailure(replica.descriptor().groupId())
-                    .ifPresent(why -> findings.add(new ClusterFinding(
-                            ClusterFinding.Code.OUTCOMES_UNRECORDED,
-                            self,
-                            shard,
-                            shard + " on " + self
-                                    + " does not record its outcomes, so a replay by another build may change them unnoticed: "
-                                    + why)));
-        }));
+        node.host()
+                .ifPresent(host -> host.all().forEach(replica -> {
+                    String shard = replica.descriptor().shard().value();
+                    new DifferingReplicas(host)
+                            .journalFailure(replica.descriptor().groupId())
+                            .ifPresent(why -> findings.add(new ClusterFinding(
+                                    ClusterFinding.Code.OUTCOMES_UNRECORDED,
+                                    self,
+                                    shard,
+                                    shard + " on " + self
+                                            + " does not record its outcomes, so a replay by another build may change them unnoticed: "
+                                            + why)));
+                }));
         return findings;
     }
 

@@ -40,9 +40,11 @@ public final class LossOperations {
             stored.set(request.id(), Optional.empty());
             return AdminOperation.EMPTY;
         });
-        operations.status().report(() -> Stream.concat(stored.all().stream(), unsent.get().stream())
-                .map(LossOperations::findingOf)
-                .toList());
+        operations
+                .status()
+                .report(() -> Stream.concat(stored.all().stream(), unsent.get().stream())
+                        .map(LossOperations::findingOf)
+                        .toList());
     }
 
     private synchronized void rememberFile(PossibleLoss loss) {

@@ -29,8 +29,9 @@ final class MetadataNotes<T extends Record> {
     }
 
     static Optional<ManagedShard> ledBy(LocalNode node) {
-        return node.host().flatMap(host -> host.find(MetadataShard.ID)).filter(shard -> shard.status()
-                .leads());
+        return node.host()
+                .flatMap(host -> host.find(MetadataShard.ID))
+                .filter(shard -> shard.status().leads());
     }
 
     private MetadataShard metadata() {

@@ -52,22 +52,20 @@ public final class MigrationFindings {
     }
 
     static Optional<ClusterFinding> of(ShardId shard, int applyVersion, MigrationStage stage) {
-        Optional<String> state =
-                switch (stage) {
-                    case DONE -> Optional.empty();
-                    case RUNNING -> Optional.of("is under way");
-                    case NEEDS_LEVEL ->
-                        Optional.of("begins only at feature level " + VersionSupport.MIGRATIONS
-                                + ", which meta must have first");
-                    case NEEDS_BUILD -> Optional.of("has stopped, because the leader's build does not have it");
-                    case SKIPPED -> Optional.of("has stopped, because one of its steps was skipped");
-                };
-        Code code =
-                switch (stage) {
-                    case DONE, RUNNING -> Code.MIGRATION_RUNNING;
-                    case NEEDS_LEVEL -> Code.MIGRATION_WAITING;
-                    case NEEDS_BUILD, SKIPPED -> Code.MIGRATION_STOPPED;
-                };
+        Optional<String> state = switch (stage) {
+            case DONE -> Optional.empty();
+            case RUNNING -> Optional.of("is under way");
+            case NEEDS_LEVEL ->
+                Optional.of(
+                        "begins only at feature level " + VersionSupport.MIGRATIONS + ", which meta must have first");
+            case NEEDS_BUILD -> Optional.of("has stopped, because the leader's build does not have it");
+            case SKIPPED -> Optional.of("has stopped, because one of its steps was skipped");
+        };
+        Code code = switch (stage) {
+            case DONE, RUNNING -> Code.MIGRATION_RUNNING;
+            case NEEDS_LEVEL -> Code.MIGRATION_WAITING;
+            case NEEDS_BUILD, SKIPPED -> Code.MIGRATION_STOPPED;
+        };
         String subject = "the migration of " + shard + " to apply version " + applyVersion + " ";
         return state.map(text -> new ClusterFinding(code, "", shard.value(), subject + text));
     }

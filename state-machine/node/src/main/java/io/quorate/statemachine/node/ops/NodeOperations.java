@@ -155,8 +155,9 @@ public final class NodeOperations implements AdminHandler {
         serve(NodeOps.STANDING, request -> nodes().standing(request.peer()));
         serve(NodeOps.REGISTER, request -> {
             NodeRecord registered = nodes().register(request);
-            shards().addressExchange().ifPresent(exchange -> exchange.introduce(registered.address())
-                    .join());
+            shards().addressExchange()
+                    .ifPresent(
+                            exchange -> exchange.introduce(registered.address()).join());
             return registered;
         });
         serve(NodeOps.PLACE, request -> nodes().place(request));

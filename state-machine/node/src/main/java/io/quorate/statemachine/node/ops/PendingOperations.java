@@ -36,14 +36,16 @@ final class PendingOperations {
             return new Sender(false, false, standby, List.of());
         }
         Map<Optional<ShardId>, Flow> flows = new LinkedHashMap<>();
-        request.route().ifPresent(route -> queue.get().pending().forEachRemaining(message -> {
-            Optional<ShardId> receiver = route.shardOf(message.routingKey().toArray());
-            flows.merge(
-                    receiver,
-                    new Flow(request.shard(), receiver, 1, message.position(), message.position()),
-                    (earlier, one) ->
-                            new Flow(one.sender(), receiver, earlier.count() + 1, earlier.first(), one.last()));
-        }));
+        request.route()
+                .ifPresent(route -> queue.get().pending().forEachRemaining(message -> {
+                    Optional<ShardId> receiver =
+                            route.shardOf(message.routingKey().toArray());
+                    flows.merge(
+                            receiver,
+                            new Flow(request.shard(), receiver, 1, message.position(), message.position()),
+                            (earlier, one) ->
+                                    new Flow(one.sender(), receiver, earlier.count() + 1, earlier.first(), one.last()));
+                }));
         boolean sentToItself =
                 replica.shipping().ownedKeys().isAll() && queue.get().hasSentOnlyToItself();
         return new Sender(true, sentToItself, standby, List.copyOf(flows.values()));

@@ -112,18 +112,22 @@ public final class ProtectionLapses {
                 HandOverOps.SWAP,
                 swap -> new HandOverOps.Stored(plans.swap(swap.shard().value(), swap.expected(), swap.next())));
         operations.status().lapses = this::find;
-        operations.status().report(() -> node.host().map(ShardHost::all).orElse(List.of()).stream()
-                .filter(shard -> shard.ordering() == Ordering.TOTAL)
-                .flatMap(shard ->
-                        StandbyLapses.ofTimelines(
-                                        shard.descriptor().shard(),
-                                        shard.shipping().standing())
-                                .stream()
-                                .filter(finding -> shard.status().leads()))
-                .toList());
-        operations.status().report(() -> node.host().map(ShardHost::all).orElse(List.of()).stream()
-                .flatMap(shard -> FailureFindings.of(node.identity().node(), shard, System.nanoTime()).stream())
-                .toList());
+        operations
+                .status()
+                .report(() -> node.host().map(ShardHost::all).orElse(List.of()).stream()
+                        .filter(shard -> shard.ordering() == Ordering.TOTAL)
+                        .flatMap(shard ->
+                                StandbyLapses.ofTimelines(
+                                                shard.descriptor().shard(),
+                                                shard.shipping().standing())
+                                        .stream()
+                                        .filter(finding -> shard.status().leads()))
+                        .toList());
+        operations
+                .status()
+                .report(() -> node.host().map(ShardHost::all).orElse(List.of()).stream()
+                        .flatMap(shard -> FailureFindings.of(node.identity().node(), shard, System.nanoTime()).stream())
+                        .toList());
     }
 
     private Noted note(EndedArchive note) {

@@ -50,8 +50,9 @@ final class RestoreMarks {
     static Map<String, ObjectNode> open(MetadataShard metadata) {
         Map<String, ObjectNode> stored = metadata.list(PREFIX);
         List<UnfinishedRestore> restores = stored.isEmpty() ? List.of() : unfinished(metadata);
-        stored.values().removeIf(json -> restores.stream()
-                .noneMatch(restore -> restore.needs(AdminJson.read(json, BackupOps.Mark.class))));
+        stored.values()
+                .removeIf(json -> restores.stream()
+                        .noneMatch(restore -> restore.needs(AdminJson.read(json, BackupOps.Mark.class))));
         return stored;
     }
 

@@ -50,9 +50,10 @@ public final class RestoreOmissions {
             notes.set(note.shard().value(), Optional.of(note).filter(any -> !note.isEmpty()));
             return AdminOperation.EMPTY;
         });
-        operations.status().report(() -> notes.all().stream()
-                .map(RestoreOmissions::findingOf)
-                .toList());
+        operations
+                .status()
+                .report(() ->
+                        notes.all().stream().map(RestoreOmissions::findingOf).toList());
     }
 
     /** Returns the changes for a shard that an abort keeps. The note takes the place of the possible loss, whose advice no longer works. */

@@ -27,10 +27,12 @@ public final class UnrepairedChunks {
             notes.set(outcome.shard().value(), outcome.unrepaired().map(any -> outcome));
             return AdminOperation.EMPTY;
         });
-        operations.status().report(() -> notes.all().stream()
-                .filter(this::isOfPresentShard)
-                .map(UnrepairedChunks::findingOf)
-                .toList());
+        operations
+                .status()
+                .report(() -> notes.all().stream()
+                        .filter(this::isOfPresentShard)
+                        .map(UnrepairedChunks::findingOf)
+                        .toList());
     }
 
     /** Serves {@link ScrubOps#POST} on any node, and reports the notes that its outbox has not delivered. */
@@ -40,9 +42,10 @@ public final class UnrepairedChunks {
             outbox.accept(outcome);
             return AdminOperation.EMPTY;
         });
-        operations.status().report(() -> unsent.get().stream()
-                .map(UnrepairedChunks::findingOf)
-                .toList());
+        operations
+                .status()
+                .report(() ->
+                        unsent.get().stream().map(UnrepairedChunks::findingOf).toList());
     }
 
     private boolean isOfPresentShard(ScrubOps.Outcome note) {

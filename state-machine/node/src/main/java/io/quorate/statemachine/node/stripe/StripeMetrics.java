@@ -22,9 +22,11 @@ final class StripeMetrics {
         this.shard = shard;
         this.registry = shard.metrics();
         gauge("objects", () -> shard.objects().published().size());
-        gauge("object.bytes", () -> shard.objects().published().stream()
-                .mapToLong(StripedObject::length)
-                .sum());
+        gauge(
+                "object.bytes",
+                () -> shard.objects().published().stream()
+                        .mapToLong(StripedObject::length)
+                        .sum());
         gauge("missing.seats", () -> shard.status().leads() ? missing : 0);
         gauge("problems", () -> shard.status().leads() ? problems : 0);
         count("rebuilt.bytes", 0);

@@ -82,8 +82,9 @@ class SkipReconcilerTest {
 
             assertThat(SkipRecord.read(metadata.get(record.key()).orElseThrow()).state())
                     .isEqualTo(SkipRecord.State.WITHDRAWN);
-            Awaitility.await("released").atMost(PATIENCE).untilAsserted(() -> assertThat(states(node, record))
-                    .containsExactly(SkipMark.State.RELEASED));
+            Awaitility.await("released")
+                    .atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(states(node, record)).containsExactly(SkipMark.State.RELEASED));
         }
     }
 

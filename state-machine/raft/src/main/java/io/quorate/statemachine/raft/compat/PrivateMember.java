@@ -35,12 +35,14 @@ final class PrivateMember implements Requirement {
     }
 
     static PrivateMember field(String type, String owner, String name) {
-        return new PrivateMember("field " + type + " " + owner + "." + name, owner, declaring -> Arrays.stream(
-                        declaring.getDeclaredFields())
-                .filter(field -> field.getName().equals(name)
-                        && field.getType().getSimpleName().equals(type))
-                .map(AccessibleObject.class::cast)
-                .findFirst());
+        return new PrivateMember(
+                "field " + type + " " + owner + "." + name,
+                owner,
+                declaring -> Arrays.stream(declaring.getDeclaredFields())
+                        .filter(field -> field.getName().equals(name)
+                                && field.getType().getSimpleName().equals(type))
+                        .map(AccessibleObject.class::cast)
+                        .findFirst());
     }
 
     static PrivateMember method(String result, String owner, String name, String... parameters) {

@@ -26,8 +26,9 @@ public record RaftRecipientCheck(PeerId self) implements ServerInterceptor {
     /** Puts this check before everything that the parameters mount so far. */
     public void install(Parameters parameters) {
         GrpcServices.Customizer mounted = GrpcConfigKeys.Server.servicesCustomizer(parameters);
-        GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> mounted.customize(builder, types)
-                .intercept(this));
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters,
+                (builder, types) -> mounted.customize(builder, types).intercept(this));
     }
 
     @Override

@@ -44,8 +44,9 @@ class SuccessionTest {
 
     /** What c says of its log, each time that it is asked; this one has 1000 entries. */
     private void sayThatTheOtherHas(long entries) {
-        Awaitility.await("question for the log").atMost(PATIENCE).until(() -> !peers.open()
-                .isEmpty());
+        Awaitility.await("question for the log")
+                .atMost(PATIENCE)
+                .until(() -> !peers.open().isEmpty());
         while (!peers.open().isEmpty()) {
             peers.take().answer().complete(new PeerCalls.LogState(1, entries, 1));
         }
@@ -122,8 +123,9 @@ class SuccessionTest {
 
         sayThatTheOtherHas(999);
 
-        Awaitility.await("its turn").atMost(PATIENCE).until(() -> !peers.openForLeader()
-                .isEmpty());
+        Awaitility.await("its turn")
+                .atMost(PATIENCE)
+                .until(() -> !peers.openForLeader().isEmpty());
     }
 
     @Test
@@ -163,7 +165,9 @@ class SuccessionTest {
         executors.scheduler().schedule(() -> {}, 200, TimeUnit.MILLISECONDS).get();
 
         asked(1).get(0).answer().complete(false);
-        Awaitility.await("a further question").atMost(PATIENCE).until(() -> peers.openForLeader().stream()
-                .anyMatch(question -> !question.answer().isDone()));
+        Awaitility.await("a further question")
+                .atMost(PATIENCE)
+                .until(() -> peers.openForLeader().stream()
+                        .anyMatch(question -> !question.answer().isDone()));
     }
 }

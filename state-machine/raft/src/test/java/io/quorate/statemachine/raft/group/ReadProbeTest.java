@@ -162,7 +162,8 @@ class ReadProbeTest {
         assertThatThrownBy(read::join)
                 .hasMessageContaining(message)
                 .cause()
-                .isInstanceOfSatisfying(ReadUnavailableException.class, e -> assertThat(e.reason())
-                        .isEqualTo(reason));
+                .isInstanceOfSatisfying(
+                        ReadUnavailableException.class,
+                        e -> assertThat(e.reason()).isEqualTo(reason));
     }
 }

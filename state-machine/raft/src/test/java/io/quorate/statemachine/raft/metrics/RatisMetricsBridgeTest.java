@@ -91,8 +91,9 @@ class RatisMetricsBridgeTest {
                         "ratis_server_peer_commit_index;follower=n1;group=group-A;peer=n1",
                         "ratis_server_retry_cache_entry_count;group=group-A;peer=n1");
         server.counter("numInstallSnapshot").inc();
-        assertThat(bridge.metrics().getCounters().values()).singleElement().satisfies(c -> assertThat(c.getCount())
-                .isEqualTo(2));
+        assertThat(bridge.metrics().getCounters().values())
+                .singleElement()
+                .satisfies(c -> assertThat(c.getCount()).isEqualTo(2));
     }
 
     @Test

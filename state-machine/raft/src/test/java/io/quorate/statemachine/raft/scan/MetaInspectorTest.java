@@ -111,8 +111,9 @@ class MetaInspectorTest {
         Files.write(mirror, old);
         assertThat(prepare().repairs())
                 .singleElement()
-                .isInstanceOfSatisfying(Repair.RestoreVote.class, restore -> assertThat(restore.vote())
-                        .isEqualTo(new VoteRecord(2, "")));
+                .isInstanceOfSatisfying(
+                        Repair.RestoreVote.class,
+                        restore -> assertThat(restore.vote()).isEqualTo(new VoteRecord(2, "")));
     }
 
     @Test

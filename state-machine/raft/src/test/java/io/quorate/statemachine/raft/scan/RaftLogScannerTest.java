@@ -80,8 +80,9 @@ class RaftLogScannerTest {
                         : RaftLogScanner.inspect(image.groupDirectory(), BOUNDS);
                 assertThat(report.repairs())
                         .singleElement()
-                        .isInstanceOfSatisfying(Repair.CutTail.class, cut -> assertThat(cut.offset())
-                                .isEqualTo(start));
+                        .isInstanceOfSatisfying(
+                                Repair.CutTail.class,
+                                cut -> assertThat(cut.offset()).isEqualTo(start));
                 if (repair) {
                     assertThat(image.file(open)).hasSize(start);
                     assertThat(ratisReads(image.file(open))).isEqualTo(offsets.size() - 2);

@@ -174,8 +174,10 @@ class AppendGateClusterTest {
     }
 
     private void awaitTermOfN2(String what, long index, long term) {
-        Awaitility.await(what).atMost(PATIENCE).until(() -> entryOfN2(index)
-                .filter(entry -> entry.getTerm() == term)
-                .isPresent());
+        Awaitility.await(what)
+                .atMost(PATIENCE)
+                .until(() -> entryOfN2(index)
+                        .filter(entry -> entry.getTerm() == term)
+                        .isPresent());
     }
 }

@@ -63,9 +63,10 @@ class GroupLeadingTest extends OneGroup {
                 .as("those that ask for its votes are no other election")
                 .isEmpty();
         later.start();
-        assertThat(leads(division)).hasValueSatisfying(refusal -> assertThat(refusal)
-                .isInstanceOf(MustReopenException.class)
-                .hasMessageContaining("its election was overtaken"));
+        assertThat(leads(division))
+                .hasValueSatisfying(refusal -> assertThat(refusal)
+                        .isInstanceOf(MustReopenException.class)
+                        .hasMessageContaining("its election was overtaken"));
         ended.countDown();
         later.join();
         asking.join();

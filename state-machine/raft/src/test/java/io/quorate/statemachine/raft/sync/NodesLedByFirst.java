@@ -213,8 +213,10 @@ final class NodesLedByFirst implements AutoCloseable {
     /** Waits until some thread waits in a method, called from a class or method whose name contains the other. */
     static void awaitThread(String what, Class<?> owner, String method, String caller) {
         String name = owner.getName() + "." + method;
-        Awaitility.await(what).atMost(PATIENCE).until(() -> Thread.getAllStackTraces().values().stream()
-                .anyMatch(stack -> waitsIn(stack, name, caller)));
+        Awaitility.await(what)
+                .atMost(PATIENCE)
+                .until(() ->
+                        Thread.getAllStackTraces().values().stream().anyMatch(stack -> waitsIn(stack, name, caller)));
     }
 
     private static boolean waitsIn(StackTraceElement[] stack, String method, String caller) {

@@ -50,8 +50,9 @@ final class WireWitness implements ServerInterceptor {
     void install(Parameters parameters) {
         GrpcServices.Customizer previous = Optional.ofNullable(GrpcConfigKeys.Server.servicesCustomizer(parameters))
                 .orElseGet(GrpcServices.Customizer::getDefaultInstance);
-        GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> previous.customize(builder, types)
-                .intercept(this));
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters,
+                (builder, types) -> previous.customize(builder, types).intercept(this));
     }
 
     List<String> violations() {

@@ -110,8 +110,9 @@ class ConcernWaiterTest {
         committed(1, 3);
         says(peers.take(), 100, TERM + 1);
         says(peers.take(), 100, TERM);
-        Awaitility.await("b is asked again").until(() -> peers.open().stream()
-                .anyMatch(asked -> asked.peer().id().equals(TestGroup.id("b"))));
+        Awaitility.await("b is asked again")
+                .until(() -> peers.open().stream()
+                        .anyMatch(asked -> asked.peer().id().equals(TestGroup.id("b"))));
         assertThat(answered).isEmpty();
     }
 

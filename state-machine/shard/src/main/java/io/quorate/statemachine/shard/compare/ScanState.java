@@ -48,9 +48,10 @@ record ScanState(
                 .number(index)
                 .list(position.stream().toList(), Encoder::bytes)
                 .number(readBytes)
-                .list(digest.stream().toList(), (out, found) -> out.number(found.applied())
-                        .text(found.sha256())
-                        .number(found.keys()));
+                .list(
+                        digest.stream().toList(),
+                        (out, found) ->
+                                out.number(found.applied()).text(found.sha256()).number(found.keys()));
         next.ifPresent(encoded::bytes);
         return encoded.toBytes();
     }

@@ -261,8 +261,9 @@ final class StateComparison {
     private void finish(List<Peer> holders, Map<PeerId, String> digests) throws InterruptedException {
         for (Peer peer : holders) {
             Map<PeerId, String> comparable = Verdicts.comparableWith(peer.id(), digests, builds);
-            Encoder body = body().list(List.copyOf(comparable.keySet()), (out, other) -> out.text(other.toString())
-                    .text(comparable.get(other)));
+            Encoder body = body().list(
+                            List.copyOf(comparable.keySet()),
+                            (out, other) -> out.text(other.toString()).text(comparable.get(other)));
             for (int i = 0; i < MAX_MISSED_POLLS; i++) {
                 CompletableFuture<Bytes> told = calls.call(peer.id(), peer.address(), Kind.FINISH, body);
                 if (!active.containsKey(peer)

@@ -180,10 +180,11 @@ final class DamageRecords {
             }
         });
         reasons.putAll(unreadable);
-        table.marked().forEach(replica -> replica.state()
-                .damage()
-                .ifPresent(reason ->
-                        reasons.put(replica.file().descriptor().shard().value(), reason)));
+        table.marked()
+                .forEach(replica -> replica.state()
+                        .damage()
+                        .ifPresent(reason ->
+                                reasons.put(replica.file().descriptor().shard().value(), reason)));
         return reasons;
     }
 }

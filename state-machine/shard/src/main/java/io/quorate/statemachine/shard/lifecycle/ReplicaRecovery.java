@@ -153,9 +153,11 @@ public final class ReplicaRecovery {
     /** Returns the rosters of the gossip shards here. */
     public Map<ShardId, ReplicaRoster> rosters() {
         Map<ShardId, ReplicaRoster> rosters = new HashMap<>();
-        lives.served().multiMaster().forEach(replica -> replica.group()
-                .roster()
-                .ifPresent(roster -> rosters.put(replica.descriptor().shard(), roster)));
+        lives.served()
+                .multiMaster()
+                .forEach(replica -> replica.group()
+                        .roster()
+                        .ifPresent(roster -> rosters.put(replica.descriptor().shard(), roster)));
         return rosters;
     }
 

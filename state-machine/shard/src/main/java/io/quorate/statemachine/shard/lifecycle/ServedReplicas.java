@@ -115,8 +115,9 @@ public final class ServedReplicas {
     }
 
     Optional<ReplicaHealth> health(UUID group) {
-        return find(group).map(hosted -> hosted.driver().health()).or(() -> Optional.ofNullable(multiMaster.get(group))
-                .map(MultiMasterReplica::health));
+        return find(group)
+                .map(hosted -> hosted.driver().health())
+                .or(() -> Optional.ofNullable(multiMaster.get(group)).map(MultiMasterReplica::health));
     }
 
     /** Returns the replicas of the shards with a leader. */

@@ -88,9 +88,10 @@ final class SoleProcess implements AddressExchange.Owner {
      */
     void prepare() {
         pinged = survivingMembers().stream().map(Peer::address).distinct().toList();
-        preparing = CompletableFuture.runAsync(() -> pinged.forEach(peers::stays), work -> threads.task(
-                        config.self().node() + "-first-ping", Stop.INTERRUPT, work)
-                .start());
+        preparing = CompletableFuture.runAsync(
+                () -> pinged.forEach(peers::stays),
+                work -> threads.task(config.self().node() + "-first-ping", Stop.INTERRUPT, work)
+                        .start());
     }
 
     /**

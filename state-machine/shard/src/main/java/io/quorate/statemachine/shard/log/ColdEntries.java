@@ -51,8 +51,9 @@ public final class ColdEntries {
 
         Segments(Listing of) {
             this.of = of;
-            of.published().forEach(object -> ColdSegment.of(object.name())
-                    .ifPresent(range -> byFirst.put(range.first(), new Segment(range, object))));
+            of.published()
+                    .forEach(object -> ColdSegment.of(object.name())
+                            .ifPresent(range -> byFirst.put(range.first(), new Segment(range, object))));
         }
     }
 

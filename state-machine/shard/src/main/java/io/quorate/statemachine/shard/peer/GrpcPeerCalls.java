@@ -386,8 +386,11 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
     public static ServerServiceDefinition service(Handler handler) {
         return ServerServiceDefinition.builder("quorate.Peer")
                 .addMethod(CALL, serving(message -> answer(handler, PeerMessage.decodeCall(message))))
-                .addMethod(ENTRIES, serving(message -> handler.entries(PeerMessage.decodeCall(message))
-                        .thenApply(entries -> EntryFrames.encode(entries).toArray())))
+                .addMethod(
+                        ENTRIES,
+                        serving(message -> handler.entries(PeerMessage.decodeCall(message))
+                                .thenApply(
+                                        entries -> EntryFrames.encode(entries).toArray())))
                 .addMethod(HEARTBEAT, serving(message -> CompletableFuture.completedFuture(handler.heartbeat(message))))
                 .build();
     }
@@ -399,15 +402,14 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
                 message -> CompletableFuture.completedFuture(Bytes.wrap(handler.heartbeat(message.toArray()))));
         streams.serve(NODE_ROUTE, message -> {
             PeerMessage.Call call = PeerMessage.decodeCall(message.toArray());
-            CompletableFuture<byte[]> answer =
-                    switch (call.operation()) {
-                        case STAYS -> answer(handler, call);
-                        // It lists the members, which waits for a group that is being created.
-                        case PRESENCE ->
-                            CompletableFuture.completedFuture(call)
-                                    .thenComposeAsync(greeting -> answer(handler, greeting), greetings);
-                        default -> throw new IllegalArgumentException(call.operation() + " needs a unary call");
-                    };
+            CompletableFuture<byte[]> answer = switch (call.operation()) {
+                case STAYS -> answer(handler, call);
+                // It lists the members, which waits for a group that is being created.
+                case PRESENCE ->
+                    CompletableFuture.completedFuture(call)
+                            .thenComposeAsync(greeting -> answer(handler, greeting), greetings);
+                default -> throw new IllegalArgumentException(call.operation() + " needs a unary call");
+            };
             return answer.thenApply(Bytes::wrap);
         });
     }

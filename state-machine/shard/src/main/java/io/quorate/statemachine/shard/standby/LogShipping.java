@@ -94,9 +94,10 @@ public final class LogShipping implements ShardShipping {
         this.slots = slots;
         this.primary = primary;
         this.fence = new EpochFence(primary);
-        shard.metrics().gauge("standby.staleness.seconds", () -> primary.staleness()
-                .map(ShardMetrics::seconds)
-                .orElse(Double.NaN));
+        shard.metrics()
+                .gauge(
+                        "standby.staleness.seconds",
+                        () -> primary.staleness().map(ShardMetrics::seconds).orElse(Double.NaN));
     }
 
     @Override

@@ -122,8 +122,11 @@ final class AppendValidation {
         Duration remaining = Duration.ofNanos(objections.get(0).append().deadlineNanos() - System.nanoTime());
         barrier.apply(ReadConsistency.LINEARIZABLE, remaining)
                 .thenRunAsync(
-                        () -> answer(objections, underWay, refusal.get().or(() -> Optional.of(SEND_AGAIN)
-                                .filter(again -> outdated.getAsBoolean()))),
+                        () -> answer(
+                                objections,
+                                underWay,
+                                refusal.get()
+                                        .or(() -> Optional.of(SEND_AGAIN).filter(again -> outdated.getAsBoolean()))),
                         shard.node().executors().workers())
                 .exceptionally(failure -> {
                     Rejected unknown = new Rejected(

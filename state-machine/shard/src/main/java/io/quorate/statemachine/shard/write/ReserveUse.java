@@ -39,9 +39,11 @@ record ReserveUse(ShardContext shard) {
     private boolean freesSpace(Bytes command) {
         try {
             Work work = Work.of("freesSpace", shard.descriptor().shard(), Work.Pace.PROMPT);
-            return shard.node().executors().threads().watch().get(work, () -> shard.state()
-                    .application()
-                    .freesSpace(command));
+            return shard.node()
+                    .executors()
+                    .threads()
+                    .watch()
+                    .get(work, () -> shard.state().application().freesSpace(command));
         } catch (Exception | Error malformed) {
             return false;
         }

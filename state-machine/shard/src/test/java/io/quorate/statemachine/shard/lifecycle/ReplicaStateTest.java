@@ -76,12 +76,11 @@ class ReplicaStateTest {
     private void explore() {
         Deque<Visit> queue = new ArrayDeque<>();
         for (Stage stage : Stage.values()) {
-            Set<Fact> history =
-                    switch (stage) {
-                        case CREATING, OPEN -> EnumSet.of(Fact.HAS_DATA);
-                        case REMOVING -> EnumSet.of(Fact.HAS_DATA, Fact.PASSED_GATE);
-                        case ABSENT, PRELOADING, REMOVED -> EnumSet.noneOf(Fact.class);
-                    };
+            Set<Fact> history = switch (stage) {
+                case CREATING, OPEN -> EnumSet.of(Fact.HAS_DATA);
+                case REMOVING -> EnumSet.of(Fact.HAS_DATA, Fact.PASSED_GATE);
+                case ABSENT, PRELOADING, REMOVED -> EnumSet.noneOf(Fact.class);
+            };
             queue.add(new Visit(ReplicaState.stored(stage), history));
             paths.put(queue.getLast(), "a start in " + stage + ":");
         }
@@ -118,24 +117,22 @@ class ReplicaStateTest {
     }
 
     private void checkEvent(Visit from, Event event) {
-        Set<Fact> forbidden =
-                switch (event) {
-                    case OPEN -> Set.of(Fact.IN_USE, Fact.PASSED_GATE, Fact.SET_ASIDE, Fact.FOUND_BROKEN);
-                    case REBUILD -> Set.of(Fact.IN_USE, Fact.PASSED_GATE, Fact.SET_ASIDE);
-                    case RELEASE -> Set.of(Fact.IN_USE, Fact.SET_ASIDE, Fact.FOUND_BROKEN);
-                    case REMOVE, DELETE, DELETED, COPIED -> Set.of(Fact.IN_USE);
-                    case CLOSED, LEAVE -> Set.of(Fact.WORK_UNDER_WAY);
-                    case CREATE, CREATED -> Set.of(Fact.PASSED_GATE);
-                    case PRELOAD, ADOPT, TOMBSTONE, FORGET -> Set.of(Fact.HAS_DATA);
-                    default -> Set.of();
-                };
-        Set<Fact> needed =
-                switch (event) {
-                    case OPEN -> Set.of(Fact.HAS_DATA);
-                    case REBUILD -> Set.of(Fact.FOUND_BROKEN);
-                    case DELETE, DELETED -> Set.of(Fact.PASSED_GATE);
-                    default -> Set.of();
-                };
+        Set<Fact> forbidden = switch (event) {
+            case OPEN -> Set.of(Fact.IN_USE, Fact.PASSED_GATE, Fact.SET_ASIDE, Fact.FOUND_BROKEN);
+            case REBUILD -> Set.of(Fact.IN_USE, Fact.PASSED_GATE, Fact.SET_ASIDE);
+            case RELEASE -> Set.of(Fact.IN_USE, Fact.SET_ASIDE, Fact.FOUND_BROKEN);
+            case REMOVE, DELETE, DELETED, COPIED -> Set.of(Fact.IN_USE);
+            case CLOSED, LEAVE -> Set.of(Fact.WORK_UNDER_WAY);
+            case CREATE, CREATED -> Set.of(Fact.PASSED_GATE);
+            case PRELOAD, ADOPT, TOMBSTONE, FORGET -> Set.of(Fact.HAS_DATA);
+            default -> Set.of();
+        };
+        Set<Fact> needed = switch (event) {
+            case OPEN -> Set.of(Fact.HAS_DATA);
+            case REBUILD -> Set.of(Fact.FOUND_BROKEN);
+            case DELETE, DELETED -> Set.of(Fact.PASSED_GATE);
+            default -> Set.of();
+        };
         forbidden.forEach(fact -> require(!from.knows(fact), from, event + " is allowed despite " + fact));
         needed.forEach(fact -> require(from.knows(fact), from, event + " is allowed without " + fact));
     }
@@ -165,8 +162,9 @@ class ReplicaStateTest {
 
         requireWayTo(state -> state.stage() == Stage.REMOVED, "a removal");
         requireWayTo(state -> state.run() == Run.SERVING && state.marks().isEmpty(), "a healthy replica");
-        assertThat(Event.values()).allMatch(event -> paths.keySet().stream()
-                .anyMatch(visit -> visit.state().allows(event)));
+        assertThat(Event.values())
+                .allMatch(event ->
+                        paths.keySet().stream().anyMatch(visit -> visit.state().allows(event)));
     }
 
     @Test

@@ -16,7 +16,8 @@ class DroppedKeysTest {
         assertThat(ShardAppends.doubtIfKeyWasDropped(full, false)).isEqualTo(full);
         assertThat(ShardAppends.doubtIfKeyWasDropped(reused, true)).isEqualTo(reused);
         assertThat(ShardAppends.doubtIfKeyWasDropped(full, true))
-                .isInstanceOfSatisfying(Indeterminate.class, unknown -> assertThat(unknown.forgotten())
-                        .isTrue());
+                .isInstanceOfSatisfying(
+                        Indeterminate.class,
+                        unknown -> assertThat(unknown.forgotten()).isTrue());
     }
 }

@@ -358,7 +358,8 @@ public final class OwnStateStore implements StateStore, StagingStore, ExternalSt
     private StateSnapshot saveUninterrupted(Path tree) {
         try {
             return CompletableFuture.supplyAsync(
-                            () -> save(tree, tree), task -> DaemonThreads.unstarted("save-" + shard, task)
+                            () -> save(tree, tree),
+                            task -> DaemonThreads.unstarted("save-" + shard, task)
                                     .start())
                     .join();
         } catch (CompletionException e) {

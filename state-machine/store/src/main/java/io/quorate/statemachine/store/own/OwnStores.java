@@ -145,8 +145,10 @@ public record OwnStores(StateStoreFactory plain, StatefulApplication application
     public void checkOpens(Path scratch, Path checkpoint) throws UnreadableSaveException, IOException {
         if (isLarge(checkpoint)) {
             int[] version = {firstVersion};
-            FileCheckpoint.readRows(checkpoint, (keyspace, key, value) -> StateCopy.versionsIn(keyspace, key, value)
-                    .ifPresent(versions -> version[0] = versions.applyVersion()));
+            FileCheckpoint.readRows(
+                    checkpoint,
+                    (keyspace, key, value) -> StateCopy.versionsIn(keyspace, key, value)
+                            .ifPresent(versions -> version[0] = versions.applyVersion()));
             checkVersion(version[0]);
         } else {
             openOnTrial(scratch, checkpoint);

@@ -117,10 +117,11 @@ public final class StoreEntryApplier implements EntryApplier {
 
     private List<ApplyResult> applyFresh(List<LogEntry> fresh, BoundedBatch bounded) {
         StateBatch batch = bounded.changes();
-        BatchTransaction transaction =
-                BatchTransaction.exclusive(store.view(Keyspace.USER), batch, Keyspace.USER, () -> system.versions()
-                        .current()
-                        .applyVersion());
+        BatchTransaction transaction = BatchTransaction.exclusive(
+                store.view(Keyspace.USER),
+                batch,
+                Keyspace.USER,
+                () -> system.versions().current().applyVersion());
         timers.begin(batch);
         answers.begin(batch);
         transaction.useOwnership(key -> keys.owned().owns(key));

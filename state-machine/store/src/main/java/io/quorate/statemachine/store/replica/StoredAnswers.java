@@ -136,9 +136,11 @@ final class StoredAnswers {
     private long oldestMillis;
 
     StoredAnswers(StateStore store, SystemState system) {
-        this(store, system.followed().isCopying(), MAX_BYTES, () -> system.versions()
-                .current()
-                .featureLevel());
+        this(
+                store,
+                system.followed().isCopying(),
+                MAX_BYTES,
+                () -> system.versions().current().featureLevel());
     }
 
     /**

@@ -83,7 +83,9 @@ public final class StoredVersionSteps {
     }
 
     private static List<Step> decode(Bytes row) {
-        return Decoder.decode("the raises of the apply version", row, in -> in.version(FORMAT)
-                .untilEnd(step -> new Step(step.u64(), step.i32(), step.i32())));
+        return Decoder.decode(
+                "the raises of the apply version",
+                row,
+                in -> in.version(FORMAT).untilEnd(step -> new Step(step.u64(), step.i32(), step.i32())));
     }
 }

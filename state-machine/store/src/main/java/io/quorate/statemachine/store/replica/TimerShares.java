@@ -31,8 +31,9 @@ record TimerShares(List<Split> splits) {
 
     Bytes encode() {
         return new Encoder()
-                .list(splits, (out, split) -> split.share()
-                        .write(out.u64(split.lsn()).u64(split.lastSerial())))
+                .list(
+                        splits,
+                        (out, split) -> split.share().write(out.u64(split.lsn()).u64(split.lastSerial())))
                 .toBytes();
     }
 

@@ -230,8 +230,9 @@ class RaftBatcherTest {
 
     private void assertRejected(int append, RejectReason reason) {
         assertThat(outcomes.get(append))
-                .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
-                        .isEqualTo(reason));
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.reason()).isEqualTo(reason));
     }
 
     @Test

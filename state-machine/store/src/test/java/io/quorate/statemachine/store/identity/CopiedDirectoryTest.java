@@ -38,8 +38,9 @@ class CopiedDirectoryTest {
 
     private void assertRefused(String name) {
         assertThatThrownBy(() -> open(name).close())
-                .isInstanceOfSatisfying(DataDirectoryException.class, e -> assertThat(e.problem())
-                        .isEqualTo(DataDirectoryException.Problem.COPIED));
+                .isInstanceOfSatisfying(
+                        DataDirectoryException.class,
+                        e -> assertThat(e.problem()).isEqualTo(DataDirectoryException.Problem.COPIED));
     }
 
     @Test

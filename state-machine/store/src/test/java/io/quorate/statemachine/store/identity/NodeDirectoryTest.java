@@ -216,8 +216,9 @@ class NodeDirectoryTest {
 
     private void assertRefused(Problem problem, ThrowingCallable action) {
         assertThatThrownBy(action)
-                .isInstanceOfSatisfying(DataDirectoryException.class, e -> assertThat(e.problem())
-                        .isEqualTo(problem))
+                .isInstanceOfSatisfying(
+                        DataDirectoryException.class,
+                        e -> assertThat(e.problem()).isEqualTo(problem))
                 .hasMessageContaining(temp.toString());
     }
 }

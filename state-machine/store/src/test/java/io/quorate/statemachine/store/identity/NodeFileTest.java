@@ -61,8 +61,9 @@ class NodeFileTest {
     void anyTruncationIsRefusedAsDamage(@ForAll @IntRange(max = 42) int length) {
         Bytes cut = NodeFile.encode(IDENTITY).slice(0, length);
         assertThatThrownBy(() -> NodeFile.decode(cut, PATH))
-                .isInstanceOfSatisfying(DataDirectoryException.class, e -> assertThat(e.problem())
-                        .isEqualTo(Problem.DAMAGED));
+                .isInstanceOfSatisfying(
+                        DataDirectoryException.class,
+                        e -> assertThat(e.problem()).isEqualTo(Problem.DAMAGED));
     }
 
     @Property
@@ -75,8 +76,9 @@ class NodeFileTest {
         byte[] file = bytes();
         file[9] = 2;
         assertThatThrownBy(() -> NodeFile.decode(Bytes.wrap(file, 0, 20), PATH))
-                .isInstanceOfSatisfying(DataDirectoryException.class, e -> assertThat(e.problem())
-                        .isEqualTo(Problem.NEWER_VERSION))
+                .isInstanceOfSatisfying(
+                        DataDirectoryException.class,
+                        e -> assertThat(e.problem()).isEqualTo(Problem.NEWER_VERSION))
                 .hasMessageContaining("version 2")
                 .hasMessageContaining("newer release");
     }

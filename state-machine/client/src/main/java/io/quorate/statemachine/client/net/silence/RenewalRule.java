@@ -28,12 +28,11 @@ final class RenewalRule {
 
     /** Returns whether to replace the connection now, which then counts as done. */
     synchronized boolean renews(Stage stage, long nowNanos) {
-        long keptNanos =
-                switch (stage) {
-                    case UNCONNECTED -> 0;
-                    case HANDSHAKE -> handshakeNanos;
-                    case ESTABLISHED -> ESTABLISHED_NANOS;
-                };
+        long keptNanos = switch (stage) {
+            case UNCONNECTED -> 0;
+            case HANDSHAKE -> handshakeNanos;
+            case ESTABLISHED -> ESTABLISHED_NANOS;
+        };
         if (renewedNanos.isPresent() && nowNanos - renewedNanos.getAsLong() < keptNanos) {
             return false;
         }

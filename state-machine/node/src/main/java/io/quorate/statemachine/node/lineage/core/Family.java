@@ -460,9 +460,10 @@ public record Family(
 
     /** A local successor has no site in its predecessor's family, so it is found at the addresses of its cluster. */
     public List<String> addressesOf(Side side) {
-        Optional<Site> site = siteOf(side).or(() -> sites.stream()
-                .filter(it -> it.side.cluster().equals(side.cluster()))
-                .findFirst());
+        Optional<Site> site = siteOf(side)
+                .or(() -> sites.stream()
+                        .filter(it -> it.side.cluster().equals(side.cluster()))
+                        .findFirst());
         return Stream.concat(
                         linkOf(side).stream().flatMap(link -> link.attachment.addresses.stream()),
                         site.stream().flatMap(it -> it.addresses.stream()))

@@ -114,8 +114,11 @@ public record FamilyMember(
     }
 
     Optional<LogHistory> lastPromotion(Family family) {
-        return Timelines.lastPromotion(descriptor, history, group -> family.facts(side(), Fact.RecoveredStandby.class)
-                .anyMatch(it -> it.group().equals(group)));
+        return Timelines.lastPromotion(
+                descriptor,
+                history,
+                group -> family.facts(side(), Fact.RecoveredStandby.class)
+                        .anyMatch(it -> it.group().equals(group)));
     }
 
     /** The promotion of a former primary that was recovered looks just like the recovery of a primary. */

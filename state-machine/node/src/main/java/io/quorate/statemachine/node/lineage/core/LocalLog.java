@@ -62,9 +62,10 @@ public record LocalLog(LineageState state, SiteView site) {
         Endings endings = new Endings(state.family(shard));
         return ended.isEmpty()
                 ? Stream.empty()
-                : site.replicas().stream().filter(replica -> ended.stream()
-                        .anyMatch(side ->
-                                endings.isSuccessorOf(side, replica.member().history())
+                : site.replicas().stream()
+                        .filter(replica -> ended.stream()
+                                .anyMatch(side -> endings.isSuccessorOf(
+                                                side, replica.member().history())
                                         && !isCopyOf(endings.family().historyOf(side), replica)));
     }
 
@@ -262,10 +263,11 @@ public record LocalLog(LineageState state, SiteView site) {
 
     /** An answer is up to date only if its partner is called again. */
     private void forEachAnswer(ShardId shard, BiConsumer<Partner, FamilyNote.Answer> reader) {
-        state.contacts().forEach((partner, last) -> last.answer()
-                .filter(answer ->
-                        partner.key().shard().equals(shard) && last.dueNanos().isPresent())
-                .ifPresent(answer -> reader.accept(partner, answer)));
+        state.contacts()
+                .forEach((partner, last) -> last.answer()
+                        .filter(answer -> partner.key().shard().equals(shard)
+                                && last.dueNanos().isPresent())
+                        .ifPresent(answer -> reader.accept(partner, answer)));
     }
 
     /** Returns the families, of a shard and its predecessors, in which a finding has given this name to a side without a slot. */
@@ -274,8 +276,9 @@ public record LocalLog(LineageState state, SiteView site) {
                 .filter(shard -> new PrimaryFacts(member, state.family(shard))
                                 .linkNamed(name)
                                 .isPresent()
-                        || namesakesOf(shard).stream().anyMatch(it -> PrimaryFacts.slotNameOf(it.side())
-                                .equals(name)))
+                        || namesakesOf(shard).stream()
+                                .anyMatch(
+                                        it -> PrimaryFacts.slotNameOf(it.side()).equals(name)))
                 .toList();
     }
 }

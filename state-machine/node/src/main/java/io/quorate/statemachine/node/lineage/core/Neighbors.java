@@ -75,21 +75,23 @@ public record Neighbors(FamilyMember member, Map<ShardId, Family> families) {
     private boolean isLeftOut() {
         return fence().isEmpty()
                 && !new Endings(own()).isReplaced(member.side())
-                && families.keySet().stream().anyMatch(shard -> predecessorIn(shard)
-                        .filter(side -> new Endings(families.get(shard)).isOfAnyHalf(member.history()))
-                        .flatMap(side -> new Claims(member, families.get(shard), side)
-                                .rivals()
-                                .findAny())
-                        .isPresent());
+                && families.keySet().stream()
+                        .anyMatch(shard -> predecessorIn(shard)
+                                .filter(side -> new Endings(families.get(shard)).isOfAnyHalf(member.history()))
+                                .flatMap(side -> new Claims(member, families.get(shard), side)
+                                        .rivals()
+                                        .findAny())
+                                .isPresent());
     }
 
     /** Returns true if another log has followed this shard itself, and not only its predecessor. */
     private boolean hasOwnTimelineOf(LogHistory other) {
         return Timelines.begins(other, member.history())
-                || families.values().stream().anyMatch(family -> new Endings(family)
-                        .fenceablePredecessorOf(
-                                Timelines.first(other, member.history().sharedWith(other)))
-                        .isPresent());
+                || families.values().stream()
+                        .anyMatch(family -> new Endings(family)
+                                .fenceablePredecessorOf(
+                                        Timelines.first(other, member.history().sharedWith(other)))
+                                .isPresent());
     }
 
     private SideState stateOfStandby() {
@@ -118,12 +120,14 @@ public record Neighbors(FamilyMember member, Map<ShardId, Family> families) {
 
     /** Returns true if another standby in this cluster was promoted in place of this one's primary, and was split since. */
     private boolean followsSplitNeighbor() {
-        return member.armedLink(own()).stream().anyMatch(attached -> families.keySet().stream()
-                .map(shard -> new Side(member.side().cluster(), shard))
-                .filter(side -> !side.equals(member.side()))
-                .flatMap(side -> new Endings(familyOf(side)).splitsOf(side))
-                .anyMatch(split -> split.stored().stamp() > attached.stamp()
-                        && !own().areSeparate(member.history(), split.stored().history())));
+        return member.armedLink(own()).stream()
+                .anyMatch(attached -> families.keySet().stream()
+                        .map(shard -> new Side(member.side().cluster(), shard))
+                        .filter(side -> !side.equals(member.side()))
+                        .flatMap(side -> new Endings(familyOf(side)).splitsOf(side))
+                        .anyMatch(split -> split.stored().stamp() > attached.stamp()
+                                && !own().areSeparate(
+                                                member.history(), split.stored().history())));
     }
 
     /** A shard that was split may have been restored since, and can then have standbys again. */
@@ -297,16 +301,19 @@ public record Neighbors(FamilyMember member, Map<ShardId, Family> families) {
 
     /** Returns the standby that has taken the place of this one's primary, unless this one follows it by now. */
     public Optional<ShardId> promoted() {
-        return own().linkOf(member.side()).filter(Link::isArmed).flatMap(attached -> otherStandbys()
-                .map(Link::standby)
-                .filter(side -> familyOf(side)
-                        .promotionOf(side)
-                        .filter(promotion -> promotion.stamp() > attached.stamp())
-                        .filter(promotion -> !Timelines.begins(member.history(), promotion.history()))
-                        .filter(promotion -> !Branches.areSiblings(own(), member.history(), promotion.history()))
-                        .isPresent())
-                .map(Side::shard)
-                .findFirst());
+        return own().linkOf(member.side())
+                .filter(Link::isArmed)
+                .flatMap(attached -> otherStandbys()
+                        .map(Link::standby)
+                        .filter(side -> familyOf(side)
+                                .promotionOf(side)
+                                .filter(promotion -> promotion.stamp() > attached.stamp())
+                                .filter(promotion -> !Timelines.begins(member.history(), promotion.history()))
+                                .filter(promotion ->
+                                        !Branches.areSiblings(own(), member.history(), promotion.history()))
+                                .isPresent())
+                        .map(Side::shard)
+                        .findFirst());
     }
 
     /** Of the standbys that wait for one primary, only the first by name may promote itself. */

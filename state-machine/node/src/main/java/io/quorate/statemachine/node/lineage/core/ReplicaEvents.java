@@ -31,8 +31,9 @@ record ReplicaEvents(LineageState state, SiteView site, Moment now) {
                             recorder.withLocalStandbys(recorder.recorded(family, replica), replica, true),
                             dropped.slot()));
         } else if (event instanceof LineageEvent.ReplacedLocally replaced) {
-            return change(member, family -> new Endings(family)
-                    .withReplacement(member.side(), replaced.successor(), nowMillis));
+            return change(
+                    member,
+                    family -> new Endings(family).withReplacement(member.side(), replaced.successor(), nowMillis));
         } else if (event instanceof LineageEvent.Held) {
             return change(
                     member,

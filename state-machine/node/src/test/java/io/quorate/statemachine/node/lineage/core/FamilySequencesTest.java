@@ -80,9 +80,11 @@ class FamilySequencesTest {
             assertThat(sides.stream().filter(ModelSide::takesWrites).map(this::lineOf))
                     .as("%s", trace)
                     .doesNotHaveDuplicates();
-            sides.stream().filter(ModelSide::takesWrites).forEach(side -> assertThat(side)
-                    .as("a side that was not promoted last takes writes in %s", trace)
-                    .isSameAs(promotedLast.getOrDefault(lineOf(side), side)));
+            sides.stream()
+                    .filter(ModelSide::takesWrites)
+                    .forEach(side -> assertThat(side)
+                            .as("a side that was not promoted last takes writes in %s", trace)
+                            .isSameAs(promotedLast.getOrDefault(lineOf(side), side)));
             Family one = sides.get(0).family;
             Family other = sides.get(1).family;
             Family third = sides.get(2).family;

@@ -82,8 +82,10 @@ class NeighborsTest {
         primary.family = new Endings(primary.family).withReplacement(primary.side, successor.history, clock.get());
         primary.remove();
 
-        assertThat(inheritedBy(successor)).singleElement().satisfies(finding -> assertThat(finding.message())
-                .contains(first.side.toString(), "receives nothing now"));
+        assertThat(inheritedBy(successor))
+                .singleElement()
+                .satisfies(finding ->
+                        assertThat(finding.message()).contains(first.side.toString(), "receives nothing now"));
         assertThat(inheritedBy(promotedLocally("drill"))).isEmpty();
         assertThat(primary.family.mustWatch(primary.side, first.side)).isTrue();
     }
