@@ -107,7 +107,9 @@
     <includedTags/>
     <!-- Short tests do not get back what the optimising compiler takes of the processors; the long suites have it. -->
     <test.compiler.level>1</test.compiler.level>
-    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1g -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=160m -XX:TieredStopAtLevel=${test.compiler.level}</test.jvm.args>
+    <!-- Tests run blocking steps side by side in the common pool, which would have one thread on two cores. -->
+    <test.common.pool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.common.pool>
+    <test.jvm.args>${test.common.pool} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1g -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=160m -XX:TieredStopAtLevel=${test.compiler.level}</test.jvm.args>
     <!-- JVMs that run a module's tests side by side. -->
     <test.jvms>2</test.jvms>
   </properties>

@@ -12,15 +12,21 @@ import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.wal.engine.ThreadOwner;
+import java.net.http.HttpClient;
 import java.util.List;
 import java.util.Set;
 import java.util.Timer;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.BaseStream;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -32,11 +38,13 @@ class OwnershipRulesTest {
     /**
      * Netty's event loops and Jetty's pools stop with the classes that make them. An archive store is never closed, so the timer of {@code
      * S3Clients} ends when it is idle. {@code OwnStateStore} also runs without a node, and saves on a thread that no interrupt reaches. The
-     * two pools start no thread, and pass their tasks to an owner's pool. {@code DaemonThreads} serves commands and benchmarks.
+     * two pools start no thread, and pass their tasks to an owner's pool. {@code DaemonThreads} serves commands and benchmarks, and {@code TaskThreads} runs occasional
+     * tasks.
      */
     private static final Set<String> MAKE_THREADS = Set.of(
             "ThreadOwner",
             "DaemonThreads",
+            "TaskThreads",
             "OwnStateStore",
             "SharedServerPool",
             "FairPool",
@@ -77,7 +85,28 @@ class OwnershipRulesTest {
         }
         return target.isEquivalentTo(DaemonThreads.class)
                 || target.isEquivalentTo(Executors.class) && access.getName().matches("new.*|.*ThreadFactory")
-                || access.getName().equals("newEventLoopGroup");
+                || access.getName().equals("newEventLoopGroup")
+                || target.isEquivalentTo(Thread.class)
+                        && access.getName().matches("ofPlatform|ofVirtual|startVirtualThread");
+    }
+
+    private static boolean usesCommonPool(JavaCodeUnitAccess<?> access) {
+        JavaClass target = access.getTargetOwner();
+        if (target.isAssignableTo(CompletionStage.class)) {
+            return access.getName().matches(".*Async|delayedExecutor")
+                    && access.getTarget().getRawParameterTypes().stream()
+                            .noneMatch(type -> type.isEquivalentTo(Executor.class));
+        }
+        return target.isEquivalentTo(HttpClient.class) && access.getName().equals("sendAsync")
+                || access.getName().matches("commonPool|parallelStream")
+                || target.isAssignableTo(BaseStream.class) && access.getName().equals("parallel");
+    }
+
+    @ArchTest
+    static void theLibraryLeavesTheCommonPoolToTheProgram(JavaClasses classes) {
+        assertThat(libraryFilesWith(classes, OwnershipRulesTest::usesCommonPool))
+                .as("name an executor, such as one of TaskThreads")
+                .isEmpty();
     }
 
     @ArchTest
@@ -131,8 +160,26 @@ class OwnershipRulesTest {
                     new Timer(),
                     Executors.newCachedThreadPool(),
                     DaemonThreads.named("x"),
-                    new ForkJoinPool());
+                    new ForkJoinPool(),
+                    Thread.ofVirtual());
         }
+
+        static List<Object> runTasks(Runnable task, Executor own) {
+            return List.of(
+                    CompletableFuture.runAsync(task, own).thenRunAsync(task),
+                    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS),
+                    List.of(task).parallelStream());
+        }
+    }
+
+    @Test
+    void eachUseOfTheCommonPoolIsFound() {
+        JavaClass planted = new ClassFileImporter().importClass(Planted.class);
+
+        assertThat(accessesOf(planted)
+                        .filter(OwnershipRulesTest::usesCommonPool)
+                        .map(JavaCodeUnitAccess::getName))
+                .containsExactlyInAnyOrder("thenRunAsync", "delayedExecutor", "parallelStream");
     }
 
     @Test
@@ -142,6 +189,6 @@ class OwnershipRulesTest {
         assertThat(accessesOf(planted)
                         .filter(OwnershipRulesTest::makesThreads)
                         .map(access -> access.getTargetOwner().getSimpleName()))
-                .containsExactlyInAnyOrder("Thread", "Timer", "Executors", "DaemonThreads", "ForkJoinPool");
+                .containsExactlyInAnyOrder("Thread", "Thread", "Timer", "Executors", "DaemonThreads", "ForkJoinPool");
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.bench.load;
 
 import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.client.concurrent.Completions;
+import io.quorate.wal.resource.TaskThreads;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
@@ -77,9 +78,7 @@ public record RepeatableRequests(Duration timeout, Duration pause) {
                     number,
                     ATTEMPTS,
                     Completions.cause(failure).toString());
-            return CompletableFuture.supplyAsync(
-                            () -> attempt(request, number + 1),
-                            CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS))
+            return CompletableFuture.supplyAsync(() -> attempt(request, number + 1), TaskThreads.after(pause))
                     .thenCompose(Function.identity());
         });
     }

@@ -17,6 +17,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.TaskThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,7 +126,7 @@ public final class GossipBenchmark {
 
         progress.accept("writing at half that rate, with probes");
         AtomicBoolean loaded = new AtomicBoolean(true);
-        CompletableFuture<List<Long>> probing = CompletableFuture.supplyAsync(() -> probe(loaded));
+        CompletableFuture<List<Long>> probing = CompletableFuture.supplyAsync(() -> probe(loaded), TaskThreads.AT_ONCE);
         double load;
         try {
             load = writeFor(peak / 2);

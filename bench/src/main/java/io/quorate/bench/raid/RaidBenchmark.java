@@ -13,6 +13,7 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.resource.TaskThreads;
 import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.chunk.ChunkUse;
@@ -234,13 +235,15 @@ public final class RaidBenchmark {
     }
 
     private CompletableFuture<Double> emptyOneGently(StripedStore store) {
-        return CompletableFuture.supplyAsync(() -> {
-            try {
-                return emptyOne(store, true);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return emptyOne(store, true);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                TaskThreads.AT_ONCE);
     }
 
     private static double appendFor(LogAppends appends, Duration time) throws InterruptedException {

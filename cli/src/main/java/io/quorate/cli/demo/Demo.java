@@ -14,6 +14,7 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.resource.TaskThreads;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,16 +111,18 @@ public final class Demo extends LimitedRun<DemoReport> {
     }
 
     private static CompletableFuture<Void> beside(Step step) {
-        return CompletableFuture.runAsync(() -> {
-            try {
-                step.run();
-            } catch (IOException e) {
-                throw new CompletionException(e);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new CompletionException(e);
-            }
-        });
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        step.run();
+                    } catch (IOException e) {
+                        throw new CompletionException(e);
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                        throw new CompletionException(e);
+                    }
+                },
+                TaskThreads.AT_ONCE);
     }
 
     private static void await(CompletableFuture<Void> step) throws IOException, InterruptedException {

@@ -9,6 +9,7 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.resource.TaskThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,9 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -96,7 +95,7 @@ public final class DevCluster {
     }
 
     private void watch(ChildProcess process) {
-        Executor later = CompletableFuture.delayedExecutor(DOWNTIME.toMillis(), TimeUnit.MILLISECONDS);
+        Executor later = TaskThreads.after(DOWNTIME);
         process.onExit().thenRunAsync(() -> dueForRestart.add(process), later);
     }
 

@@ -33,8 +33,8 @@ class ClosedNodeThreadsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** The threads that the JDK and the libraries share among all nodes and clients of a process. */
-    private static final String SHARED = "CompletableFutureDelayScheduler|ForkJoinPool\\.commonPool.*|process reaper"
-            + "|Keep-Alive-Timer|grpc-default-executor.*|awaitility-.*";
+    private static final String SHARED =
+            "ForkJoinPool\\.commonPool.*|process reaper|Keep-Alive-Timer|grpc-default-executor.*|awaitility-.*";
 
     private final List<Integer> ports = FreePorts.pick(2);
     private final String address = "127.0.0.1:" + ports.get(0);

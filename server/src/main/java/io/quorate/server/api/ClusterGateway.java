@@ -31,6 +31,7 @@ import io.quorate.topology.route.Route;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.resource.TaskThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,7 +46,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** The connections through which the routes reach the cluster. Thread-safe; its methods block, except those that return a future. */
@@ -273,7 +273,7 @@ final class ClusterGateway implements AutoCloseable {
                     node.settings().tls().map(config::withTls).orElse(config), node.clientRouting());
 
             clients.removeIf(QuorateClient::isClosed);
-            Executor later = CompletableFuture.delayedExecutor(2 * KEY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            Executor later = TaskThreads.after(KEY_TIMEOUT.multipliedBy(2));
             clients.forEach(old -> later.execute(old::close));
             clients.add(0, next);
         }

@@ -9,6 +9,7 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogTruncatedException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.SliceLimits;
+import io.quorate.wal.resource.TaskThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -19,7 +20,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 
 /**
  * A log of entries in segment files ({@link SegmentFormat}). What was appended with {@link Durability#GROUP_COMMIT} or {@link
@@ -70,7 +70,7 @@ public final class SegmentedLog implements Closeable {
      * @throws IOException if it is another log's, of a newer version, or cannot be read
      */
     public static SegmentedLog open(Directory directory, LogIdentity identity, LogLimits limits) throws IOException {
-        return open(directory, identity, limits, new Lsn(1), ForkJoinPool.commonPool());
+        return open(directory, identity, limits, new Lsn(1), TaskThreads.AT_ONCE);
     }
 
     /**

@@ -10,6 +10,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.resource.TaskThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -89,8 +90,7 @@ final class RepairModule implements NodeModule {
 
     private CompletableFuture<String> submit(UUID id, Supplier<String> work) {
         CompletableFuture<String> result = CompletableFuture.supplyAsync(work, worker);
-        result.whenCompleteAsync(
-                (text, failure) -> jobs.remove(id), CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES));
+        result.whenCompleteAsync((text, failure) -> jobs.remove(id), TaskThreads.after(Duration.ofMinutes(1)));
         return result;
     }
 

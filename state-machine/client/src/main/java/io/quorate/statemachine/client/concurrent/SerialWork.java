@@ -1,11 +1,10 @@
 package io.quorate.statemachine.client.concurrent;
 
+import io.quorate.wal.resource.TaskThreads;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Does what there is to do one thing at a time, on threads that many share: after each it is others' turn. Nothing that comes while it
@@ -47,8 +46,7 @@ public final class SerialWork {
     public synchronized void rest() {
         if (!resting) {
             resting = true;
-            CompletableFuture.delayedExecutor(REST.toMillis(), TimeUnit.MILLISECONDS)
-                    .execute(this::endRest);
+            TaskThreads.after(REST).execute(this::endRest);
         }
     }
 

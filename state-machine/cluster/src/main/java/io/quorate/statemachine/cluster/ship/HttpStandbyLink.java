@@ -4,8 +4,10 @@ import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.resource.TaskThreads;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import javax.net.ssl.SSLParameters;
 
@@ -75,7 +78,7 @@ final class HttpStandbyLink implements StandbyLink {
         seal.forEach(post::header);
         String nonce = seal.get(ShipSeal.NONCE);
         HttpClient client = connections.client();
-        return client.sendAsync(post.build(), head -> new BoundedBody())
+        return CompletableFuture.supplyAsync(() -> exchange(client, post.build()), TaskThreads.AT_ONCE)
                 .exceptionally(failure -> {
                     if (failure.getCause() instanceof HttpTimeoutException late
                             && !(late instanceof HttpConnectTimeoutException)) {
@@ -100,6 +103,15 @@ final class HttpStandbyLink implements StandbyLink {
                     receiver = other.get();
                     return post(body, introductions + 1);
                 });
+    }
+
+    /** Blocks, because {@code sendAsync} delivers its answer through the common pool. */
+    private static HttpResponse<byte[]> exchange(HttpClient client, HttpRequest request) {
+        try {
+            return client.send(request, _ -> new BoundedBody());
+        } catch (IOException | InterruptedException e) {
+            throw new CompletionException(e);
+        }
     }
 
     /** The token of a receiver that refused this very request, since it was sealed for another one. */

@@ -10,6 +10,7 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.resource.TaskThreads;
 import io.quorate.wal.stripe.chunk.ChunkAnswer;
 import io.quorate.wal.stripe.chunk.ChunkException;
 import io.quorate.wal.stripe.chunk.ChunkException.Problem;
@@ -17,6 +18,7 @@ import io.quorate.wal.stripe.chunk.ChunkFile;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
 import io.quorate.wal.stripe.chunk.ChunkRequest;
 import io.quorate.wal.stripe.chunk.ChunkUse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,7 +152,7 @@ public final class GrpcChunkNodes implements ChunkNodes, AutoCloseable {
                 answer.complete(ChunkAnswer.read(message.joined()));
             } catch (ChunkException e) {
                 if (e.problem() == Problem.BUSY && deadline - System.nanoTime() > 0) {
-                    CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS)
+                    TaskThreads.after(Duration.ofMillis(PAUSE_MILLIS))
                             .execute(() -> new Attempt(node, address, request, deadline, answer).start());
                 } else {
                     answer.completeExceptionally(e);

@@ -7,6 +7,7 @@ import io.quorate.statemachine.node.stripe.ChunkHost;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.resource.TaskThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,7 @@ public final class ChunkHosts implements Supplier<Map<NodeId, ChunkHost>> {
             boolean old = known.isEmpty() || System.nanoTime() - askedNanos >= VALID_NANOS;
             if (old && asking.isDone()) {
                 askedNanos = System.nanoTime();
-                asking = CompletableFuture.runAsync(this::refresh);
+                asking = CompletableFuture.runAsync(this::refresh, TaskThreads.AT_ONCE);
             }
             now = asking;
         }

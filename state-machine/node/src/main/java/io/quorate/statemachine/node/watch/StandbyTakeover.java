@@ -15,6 +15,7 @@ import io.quorate.statemachine.store.hosted.ShardShipping.PrimaryNews;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Ordering;
+import io.quorate.wal.resource.TaskThreads;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -23,9 +24,7 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -146,7 +145,7 @@ public final class StandbyTakeover implements AutoCloseable {
 
     private void promote(ManagedShard shard, Duration silence, LossRecorder losses) {
         Optional<PrimaryNews> primary = shard.shipping().primary();
-        Runnable again = () -> CompletableFuture.delayedExecutor(AGAIN_SECONDS, TimeUnit.SECONDS)
+        Runnable again = () -> TaskThreads.after(Duration.ofSeconds(AGAIN_SECONDS))
                 .execute(() -> tried.remove(shard.descriptor().groupId()));
         PossibleLoss loss = LossOps.ofPromotion(
                 shard, primary.map(news -> news.lsn().value()).orElse(0L), System.currentTimeMillis());

@@ -27,6 +27,7 @@ import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.resource.BackgroundRead;
+import io.quorate.wal.resource.TaskThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +46,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -373,7 +373,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
                     comparison::progress, CompletableFuture.supplyAsync(() -> run(comparison), verifiers));
             verifying.put(id, begun);
             begun.result.whenCompleteAsync(
-                    (result, failure) -> verifying.remove(id), CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES));
+                    (result, failure) -> verifying.remove(id), TaskThreads.after(Duration.ofMinutes(1)));
         }
         return Optional.ofNullable(verifying.get(id));
     }

@@ -9,6 +9,8 @@ import io.quorate.wal.engine.Work;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.resource.TaskThreads;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -295,7 +297,7 @@ public final class QueryRunner {
             threads.keySet().forEach(Thread::interrupt);
         }
         for (Waiting slow : interrupted) { // It may ignore the interrupt.
-            CompletableFuture.delayedExecutor(slow.deadlineNanos() - nanos.getAsLong(), TimeUnit.NANOSECONDS)
+            TaskThreads.after(Duration.ofNanos(slow.deadlineNanos() - nanos.getAsLong()))
                     .execute(() -> slow.answer().completeExceptionally(unanswered()));
         }
     }
