@@ -39,6 +39,7 @@ class ConnectionFailuresTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '`',
             value = {
                 "status --server here                     | '--server' (HOST:PORT): address 'here'",
                 "status --timeout 0s                      | '0s' is not above zero",

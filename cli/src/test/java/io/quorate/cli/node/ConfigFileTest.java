@@ -224,6 +224,7 @@ class ConfigFileTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '`',
             value = {
                 "listne: 127.0.0.1:1 | unknown key 'listne'; did you mean 'listen'?",
                 "datadirectory: d    | did you mean 'dataDirectory'?",
@@ -270,6 +271,7 @@ class ConfigFileTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '`',
             value = {
                 "limits     | entrySize: 4MiB   | 'limits.entrySize': 4MiB is not within 1KiB and 4032KiB",
                 "limits     | queueEntries: few | 'few' is not a number within 16 and 1000000",
@@ -329,6 +331,7 @@ class ConfigFileTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '`',
             value = {
                 "node: n1\\nnode: n2      | 2 | 'node' is here a second time, first on line 1",
                 "node: n1\\n\\tlisten: x  | 2 | not valid YAML",
@@ -336,7 +339,7 @@ class ConfigFileTest {
                 "node: &a n1\\nlisten: *a | 2 | aliases are not supported",
                 "node: n1\\n---\\nnode: n2 | 3 | a second document begins here",
                 "- node                   | 1 | expected lines of the form",
-                "''                       | 0 | is empty",
+                "``                       | 0 | is empty",
             })
     void whatIsNoMappingIsRefused(String text, int line, String message) {
         assertProblem(text.replace("\\n", "\n").replace("\\t", "\t") + "\n", line, message);

@@ -94,6 +94,7 @@ class TopologyFileTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '`',
             value = {
                 "version: new | t.yaml:1: 'version': 'new' is no number from 0",
                 "nodes: {n1: East} | t.yaml:1: 'nodes.n1': zone 'East' must be",

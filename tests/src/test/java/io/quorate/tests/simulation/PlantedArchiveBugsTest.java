@@ -16,7 +16,7 @@ class PlantedArchiveBugsTest {
     private static final String PACKAGE = "io.quorate.wal.archive.";
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             PieceReader # == piece.crc() # != 0 # theAuditAgreesWithRestoresAfterRandomDamage
             ArchiveAudit # archive.noteCheck(piece, false); # archive.manifest(); # aChangedObjectStaysAFindingUntilACheckPassesAlsoIfNotesCannotBeDeleted
             ArchiveAudit # notes.lastReadMillis().orElse(soon) # soon # readingAgainIsBoundedAlsoAcrossLeaders

@@ -16,7 +16,7 @@ class PlantedBackupBugsTest {
     private static final String PACKAGE = "io.quorate.failover.backup.";
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             PlaceSweep # needed.add(piece.path()) # needed.size() # BackupExpiryTest # anExpiredBackupLeavesOnlyWhatKeptOnesNeed
             ExpiryPlan # other.info().isComplete() || # true || # BackupExpiryTest # incompleteBackupsNeverPushOutTheLastCompleteOne
             PlaceSweep # number < unknownNeeds # false # BackupExpiryTest # deletingTheBackupThatARunBuildsOnHarmsNoOther
@@ -44,7 +44,7 @@ class PlantedBackupBugsTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             BackupPlace # PlaceOwner.take(root, cluster); # root.prefix(); # the clusters in the place
             PlaceNote # millis > nowMillis # false # a restore has lost its backup
             ShardExtent # !hasState && files.isEmpty() # true # neither its cluster nor a backup
@@ -59,7 +59,7 @@ class PlantedBackupBugsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             memo.write(new Claim(id, number)); # new Claim(id, number).number(); # aSuccessorLeavesExactlyOneWholeBackupWhateverTheEarlierRunnerDoes
             !place.isCommitted(earlier.get(), id) # false # anAbortLeavesNoBackupOrIsRefused
             """)

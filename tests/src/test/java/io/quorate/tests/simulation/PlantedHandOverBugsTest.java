@@ -75,7 +75,7 @@ class PlantedHandOverBugsTest {
     }
 
     @ParameterizedTest(name = "{3}")
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             ShardLeader # !Thread.interrupted() # true # anInterruptDoesNotLeaveADemotionUnderWay
             StandbySwitchover # && hasCommittedOwnPlan() # && false # aNewAttemptDoesNotOverrideAnOperatorsPromotion
             """)
@@ -89,7 +89,7 @@ class PlantedHandOverBugsTest {
 
     /** The five rules, the runner's own two, and each condition that keeps a late change from taking effect. */
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             operations.handover.ShardSplit # source.demote(before)), read(() -> { LogState last = source.checkedState(); if (!last.standby()) # NOTHING), read(() -> { LogState last = source.checkedState(); if (false) # NO_SILENT_LOSS
             operations.handover.ShardSplit # inherited, last.featureLevel() # inherited, 9 # ONE_WRITABLE_SIDE
             operations.handover.SplitAbort # ifUnsealed(source::cancelDemotion) # NOTHING # takes no writes

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("chaos")
 class PlantedHealthBugsTest {
     @ParameterizedTest(name = "{0}: {4}")
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             cluster.metadata.ShardRecord # declared.given(members) # DeclaredVoters.NONE # cluster.metadata.DeclaredVotersTest \
                 # aVacancyOutlastsOtherChangesOfTheRecordAndEndsWithAnyNewVoter
             cluster.controller.RosterOperations # orElse(wiped) # orElse(false) # cluster.controller.RosterLossesTest \

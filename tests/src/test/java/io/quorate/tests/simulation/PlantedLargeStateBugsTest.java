@@ -17,7 +17,7 @@ class PlantedLargeStateBugsTest {
     private Path directory;
 
     @ParameterizedTest(name = "{1}: {5}")
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             wal # wal.transfer.CheckpointDownload # if (equal < present) # equal = present; if (false) \
                 # CheckpointDownloadTest # aCompleteFileThatDiffersIsReplacedWithoutChangingItsOtherLinks
             wal # wal.transfer.CheckpointDownload # BlockDigests.of(block, length) != digests.longAt(position) # false \

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("chaos")
 class PlantedReadBugsTest {
     @ParameterizedTest(name = "{0}")
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             requestId >= firstRequestId # true
             itsTerm == term # itsTerm >= term
             """)

@@ -17,7 +17,7 @@ class PlantedReplicaStateBugsTest {
     private static final String TABLE = "io.quorate.statemachine.shard.lifecycle.ReplicaState";
 
     @ParameterizedTest(name = "{2}")
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             Stage.PRELOADING) && closed # Stage.PRELOADING) # REMOVE is allowed despite IN_USE
             OPEN -> isStored() && closed # OPEN -> isStored() # OPEN is allowed despite IN_USE
             has(Mark.LEAVING) || has # has # is allowed despite SET_ASIDE

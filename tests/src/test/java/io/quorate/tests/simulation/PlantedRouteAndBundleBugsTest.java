@@ -60,7 +60,7 @@ class PlantedRouteAndBundleBugsTest {
                 BUNDLE,
                 "aThreadOfTheNodeKeepsItsNameWhenAnApplicationRenamesIt",
                 "secret",
-                inServer("support.RuntimeSupport", "thread.getId(), name", "thread.getId(), thread.getName()"));
+                inServer("support.RuntimeSupport", "thread.threadId(), name", "thread.threadId(), thread.getName()"));
 
         private final PatchedTestRun run;
         private final String test;

@@ -20,7 +20,7 @@ class PlantedRowCacheBugsTest {
     private Path directory;
 
     @ParameterizedTest(name = "{3}: {1}")
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             RowStripe # return; } remove(slot); # return; } return; # writesAndSmallRefusals
             RowStripe # stamp >>> 1 <= newest # true # writesAndSmallRefusals
             PointReads # latestSequence + 1 # latestSequence # writesAndSmallRefusals
@@ -42,7 +42,7 @@ class PlantedRowCacheBugsTest {
     }
 
     @ParameterizedTest(name = "{3}")
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             PointReads # return !writing && # return # aReaderThatIsOvertakenByAWriteDoesNotCacheItsRow
             PointReads # > MAX_RANGES) { takeNewOwner(); # > MAX_RANGES) { # aDeletedRangeHidesOnlyItsOwnRowsHoweverManyRangesFollow
             StoreDatabase # points.afterFailedWrite(); # points.afterWrite(points.latestSequence()); # theRowsOfAFailedWriteAreNeverRead
@@ -53,7 +53,7 @@ class PlantedRowCacheBugsTest {
     }
 
     @ParameterizedTest(name = "{1}")
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             StoreDatabase # answers.afterWrite(changes.changes(Keyspace.SYSTEM)); # ;
             AnswerFilter # unscanned = rest; # unscanned = Optional.empty();
             """)

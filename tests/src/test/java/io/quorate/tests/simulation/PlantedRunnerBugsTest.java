@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("chaos")
 class PlantedRunnerBugsTest {
     @ParameterizedTest(name = "{2}")
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             intent.claim() == claim # true # aSuccessorContinuesAndTheDeposedRunnerNeitherActsNorRecords
             it.isAborting() != wasAborting # false # aFailureDoesNotSwallowAnAbortThatArrivedMeanwhile
             !it.request().abort() # true # anIntentThatOnlyAbortsNeverRunsForward

@@ -19,7 +19,7 @@ class PlantedSiteBugsTest {
     private Path directory;
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             statemachine.node.lineage.core.PrimaryFacts # new Fact.StripedFiles(hasFiles) # new Fact.StripedFiles(false) # NO_SILENT_LOSS
             statemachine.node.lineage.core.FamilyMember # family.isDetached(side()) ? next.withCopy(promoted) # false ? next.withCopy(promoted) # ONE_WRITABLE_SIDE
             statemachine.node.lineage.core.FamilyMember # withPresence(withRecovery(family, nowMillis), # withPresence(family, # ONE_WRITABLE_SIDE
