@@ -117,9 +117,6 @@ class ArchitectureTest {
     static final ArchTests moduleLayout = ArchTests.in(ModuleLayoutTest.class);
 
     @ArchTest
-    static final ArchTests sealedTypes = ArchTests.in(SealedTypesTest.class);
-
-    @ArchTest
     static final ArchTests deletionRules = ArchTests.in(DeletionRulesTest.class);
 
     @ArchTest

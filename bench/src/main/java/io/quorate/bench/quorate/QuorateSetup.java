@@ -59,21 +59,13 @@ public record QuorateSetup(
     }
 
     private static String text(ReadConsistency consistency) {
-        if (consistency instanceof ReadConsistency.Linearizable) {
-            return "linearizable";
-        }
-        if (consistency instanceof ReadConsistency.BoundedStaleness bounded) {
-            return "bounded=" + DurationText.format(bounded.bound());
-        }
-        if (consistency instanceof ReadConsistency.Session session) {
-            return "session=" + session.atLeast().value();
-        }
-        if (consistency instanceof ReadConsistency.After after) {
-            return "after=" + after.revision();
-        }
-        if (consistency instanceof ReadConsistency.Eventual) {
-            return "eventual";
-        }
-        throw new AssertionError("unhandled: " + consistency);
+        return switch (consistency) {
+            case ReadConsistency.Linearizable _ -> "linearizable";
+            case ReadConsistency.BoundedStaleness bounded -> "bounded=" + DurationText.format(bounded.bound());
+            case ReadConsistency.Session session ->
+                "session=" + session.atLeast().value();
+            case ReadConsistency.After after -> "after=" + after.revision();
+            case ReadConsistency.Eventual _ -> "eventual";
+        };
     }
 }

@@ -92,15 +92,11 @@ public final class TopologyText {
     }
 
     private static String route(Route route) {
-        if (route instanceof HashRing ring) {
-            return "{hash: " + words(ring.arcs()) + "}";
-        }
-        if (route instanceof KeyRanges ranges) {
-            return ranges.ranges().stream()
-                    .map(TopologyText::range)
-                    .collect(Collectors.joining(", ", "{ranges: [", "]}"));
-        }
-        throw new AssertionError("unhandled: " + route);
+        return switch (route) {
+            case HashRing ring -> "{hash: " + words(ring.arcs()) + "}";
+            case KeyRanges ranges ->
+                ranges.ranges().stream().map(TopologyText::range).collect(Collectors.joining(", ", "{ranges: [", "]}"));
+        };
     }
 
     private static String range(Range range) {

@@ -44,17 +44,14 @@ public final class KeyQueries {
      * @param applied the writes that the snapshot holds
      */
     public MergeResult query(KeyView snapshot, VersionVector applied, MergeQuery query) {
-        if (query instanceof MergeQuery.Get get) {
-            KeyRecord record = KeyRecord.read(snapshot, Rows.of(Rows.RECORDS, get.key()));
-            return new MergeResult.Found(applied, record.state(get.key()).map(this::merged));
-        }
-        if (query instanceof MergeQuery.Scan scan) {
-            return new Pager(snapshot, scan).page(applied);
-        }
-        if (query instanceof MergeQuery.Digest) {
-            return new Summarizer().summarize(snapshot, applied);
-        }
-        throw new AssertionError("unhandled: " + query);
+        return switch (query) {
+            case MergeQuery.Get get -> {
+                KeyRecord record = KeyRecord.read(snapshot, Rows.of(Rows.RECORDS, get.key()));
+                yield new MergeResult.Found(applied, record.state(get.key()).map(this::merged));
+            }
+            case MergeQuery.Scan scan -> new Pager(snapshot, scan).page(applied);
+            case MergeQuery.Digest _ -> new Summarizer().summarize(snapshot, applied);
+        };
     }
 
     /** Returns whether the state may differ from another with the same writes, until the repair of a late write has followed. */

@@ -185,22 +185,19 @@ final class KeyRecord {
     }
 
     private static List<Cell> addedBy(MergeCommand command, Dot dot, long stamp) {
-        if (command instanceof Put put) {
-            return List.of(new Cell(DataType.VALUE, Bytes.EMPTY, put.value(), dot, stamp));
-        } else if (command instanceof UpdateSet set) {
-            return members(set.add(), Map.of(), dot, stamp);
-        } else if (command instanceof UpdateMap map) {
-            return members(List.of(), map.put(), dot, stamp);
-        } else if (command instanceof Restore restore) {
-            KeyState state = restore.state();
-            List<Cell> added = members(state.set(), state.map(), dot, stamp);
-            state.values()
-                    .forEach(value -> added.add(new Cell(DataType.VALUE, Bytes.EMPTY, value.value(), dot, stamp)));
-            return added;
-        } else if (command instanceof Delete || command instanceof Keep || command instanceof Increment) {
-            return List.of();
-        }
-        throw new AssertionError("unhandled: " + command);
+        return switch (command) {
+            case Put put -> List.of(new Cell(DataType.VALUE, Bytes.EMPTY, put.value(), dot, stamp));
+            case UpdateSet set -> members(set.add(), Map.of(), dot, stamp);
+            case UpdateMap map -> members(List.of(), map.put(), dot, stamp);
+            case Restore restore -> {
+                KeyState state = restore.state();
+                List<Cell> added = members(state.set(), state.map(), dot, stamp);
+                state.values()
+                        .forEach(value -> added.add(new Cell(DataType.VALUE, Bytes.EMPTY, value.value(), dot, stamp)));
+                yield added;
+            }
+            case Delete _, Keep _, Increment _ -> List.of();
+        };
     }
 
     private static List<Cell> members(Collection<Bytes> elements, Map<Bytes, Bytes> fields, Dot dot, long stamp) {

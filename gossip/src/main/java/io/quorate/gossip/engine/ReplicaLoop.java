@@ -382,28 +382,27 @@ final class ReplicaLoop {
 
     private void perform() {
         for (Action action : stopped.isEmpty() ? core.takeActions() : List.<Action>of()) {
-            if (action instanceof Action.Persist persist) {
-                disk.persist(persist);
-            } else if (action instanceof Action.Send send) {
-                pushes.send(send);
-            } else if (action instanceof Action.Deliver deliver) {
-                keys.enqueue(deliver.batches());
-            } else if (action instanceof Action.ReadRange request) {
-                disk.read(request);
-            } else if (action instanceof Action.Stable) {
-                collecting = true;
-            } else if (action instanceof Action.FetchSnapshot request) {
-                fetch(request);
-            } else if (action instanceof Action.Reconfigured change) {
-                durableVersion = change.replicas().version();
-                keys.state().retainClocks(core.replicas().replicas());
-                log.info("[{}] replicas={} version={}", name, change.replicas().replicas(), durableVersion);
-            } else if (action instanceof Action.Halt halt) {
-                log.error("[{}] {}", name, halt.reason());
-                halted = true;
-                stop(halt.reason());
-            } else {
-                throw new AssertionError("unhandled: " + action);
+            switch (action) {
+                case Action.Persist persist -> disk.persist(persist);
+                case Action.Send send -> pushes.send(send);
+                case Action.Deliver deliver -> keys.enqueue(deliver.batches());
+                case Action.ReadRange request -> disk.read(request);
+                case Action.Stable _ -> collecting = true;
+                case Action.FetchSnapshot request -> fetch(request);
+                case Action.Reconfigured change -> {
+                    durableVersion = change.replicas().version();
+                    keys.state().retainClocks(core.replicas().replicas());
+                    log.info(
+                            "[{}] replicas={} version={}",
+                            name,
+                            change.replicas().replicas(),
+                            durableVersion);
+                }
+                case Action.Halt halt -> {
+                    log.error("[{}] {}", name, halt.reason());
+                    halted = true;
+                    stop(halt.reason());
+                }
             }
         }
         pushes.release(writes.needsPeers(), System.nanoTime());

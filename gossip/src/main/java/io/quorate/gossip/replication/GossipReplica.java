@@ -151,29 +151,30 @@ public final class GossipReplica {
     }
 
     private void receive(PeerView peer, Message message) {
-        if (message instanceof Message.Status status) {
-            checkOwnWrites(peer.origin, status.durable().get(writer()));
-            if (!halted && status.awaited().get(peer.origin) == 0) {
-                peer.heard(status, self, writer(), nowMillis);
-                log.dropForgotten(peer.origin, status.durable());
-                if (!joined) {
-                    awaited.resume(status.awaited().without(self));
+        switch (message) {
+            case Message.Status status -> {
+                checkOwnWrites(peer.origin, status.durable().get(writer()));
+                if (!halted && status.awaited().get(peer.origin) == 0) {
+                    peer.heard(status, self, writer(), nowMillis);
+                    log.dropForgotten(peer.origin, status.durable());
+                    if (!joined) {
+                        awaited.resume(status.awaited().without(self));
+                    }
                 }
             }
-        } else if (message instanceof Message.Push push) {
-            push.batches().stream().filter(log::admits).forEach(this::pushed);
-        } else if (message instanceof Message.Pull pull) {
-            if (!peer.reading) {
-                peer.reading = true;
-                actions.add(new Action.ReadRange(peer.origin, pull.id(), pull.have(), antiEntropy.rangeBytes()));
+            case Message.Push push ->
+                push.batches().stream().filter(log::admits).forEach(this::pushed);
+            case Message.Pull pull -> {
+                if (!peer.reading) {
+                    peer.reading = true;
+                    actions.add(new Action.ReadRange(peer.origin, pull.id(), pull.have(), antiEntropy.rangeBytes()));
+                }
             }
-        } else if (message instanceof Message.Range range) {
-            antiEntropy.received(peer, range, nowMillis);
-            peer.statusDue = true;
-        } else if (message instanceof Message.Reconfigure change) {
-            configure(change.replicas());
-        } else {
-            throw new AssertionError("unhandled: " + message);
+            case Message.Range range -> {
+                antiEntropy.received(peer, range, nowMillis);
+                peer.statusDue = true;
+            }
+            case Message.Reconfigure change -> configure(change.replicas());
         }
     }
 

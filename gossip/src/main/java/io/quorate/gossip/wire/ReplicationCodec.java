@@ -95,28 +95,26 @@ public final class ReplicationCodec {
     }
 
     private static void write(Encoder out, Message message) {
-        if (message instanceof Message.Status status) {
-            out.u8(STATUS).number(status.version()).flag(status.joined());
-            status.floor().writeTo(out);
-            status.applied().writeTo(out);
-            status.durable().writeTo(out);
-            VersionVector accepted = status.accepted();
-            for (Dot deadline : status.awaited().dots()) {
-                accepted = accepted.with(new Dot(deadline.origin(), AWAITED + deadline.sequence()));
+        switch (message) {
+            case Message.Status status -> {
+                out.u8(STATUS).number(status.version()).flag(status.joined());
+                status.floor().writeTo(out);
+                status.applied().writeTo(out);
+                status.durable().writeTo(out);
+                VersionVector accepted = status.accepted();
+                for (Dot deadline : status.awaited().dots()) {
+                    accepted = accepted.with(new Dot(deadline.origin(), AWAITED + deadline.sequence()));
+                }
+                accepted.writeTo(out);
             }
-            accepted.writeTo(out);
-        } else if (message instanceof Message.Push push) {
-            out.u8(PUSH).list(push.batches(), (to, batch) -> batch.writeTo(to));
-        } else if (message instanceof Message.Pull pull) {
-            pull.have().writeTo(out.u8(PULL).number(pull.id()));
-        } else if (message instanceof Message.Range answer) {
-            out.u8(RANGE).number(answer.id());
-            out.list(answer.range().batches(), (to, batch) -> batch.writeTo(to))
-                    .flag(answer.range().more());
-        } else if (message instanceof Message.Reconfigure change) {
-            change.replicas().writeTo(out.u8(RECONFIGURE));
-        } else {
-            throw new AssertionError("unhandled: " + message);
+            case Message.Push push -> out.u8(PUSH).list(push.batches(), (to, batch) -> batch.writeTo(to));
+            case Message.Pull pull -> pull.have().writeTo(out.u8(PULL).number(pull.id()));
+            case Message.Range answer -> {
+                out.u8(RANGE).number(answer.id());
+                out.list(answer.range().batches(), (to, batch) -> batch.writeTo(to))
+                        .flag(answer.range().more());
+            }
+            case Message.Reconfigure change -> change.replicas().writeTo(out.u8(RECONFIGURE));
         }
     }
 

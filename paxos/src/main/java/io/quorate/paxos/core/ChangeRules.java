@@ -22,29 +22,30 @@ final class ChangeRules {
      * @throws MembershipException if the change is not allowed or its condition does not hold
      */
     static MemberSet after(Change change, MemberSet current) {
-        if (change instanceof Change.Put put) {
-            Peer peer = put.peer();
-            checkExpected(put.expected(), current, members -> with(members, peer));
-            if (current.seat(peer.id()) >= 0 && peer.role() == Role.OBSERVER) {
-                throw new MembershipException(
-                        peer.id() + " is a voter and cannot become an observer; remove it, and then add it again");
+        return switch (change) {
+            case Change.Put put -> {
+                Peer peer = put.peer();
+                checkExpected(put.expected(), current, members -> with(members, peer));
+                if (current.seat(peer.id()) >= 0 && peer.role() == Role.OBSERVER) {
+                    throw new MembershipException(
+                            peer.id() + " is a voter and cannot become an observer; remove it, and then add it again");
+                }
+                yield successor(current, with(current.members(), peer));
             }
-            return successor(current, with(current.members(), peer));
-        }
-        if (change instanceof Change.Remove remove) {
-            checkExpected(remove.expected(), current, members -> without(members, remove.peer()));
-            if (current.seat(remove.peer()) >= 0 && current.voters() == 1) {
-                throw new MembershipException(remove.peer() + " is the last voter and cannot be removed");
+            case Change.Remove remove -> {
+                checkExpected(remove.expected(), current, members -> without(members, remove.peer()));
+                if (current.seat(remove.peer()) >= 0 && current.voters() == 1) {
+                    throw new MembershipException(remove.peer() + " is the last voter and cannot be removed");
+                }
+                yield successor(current, without(current.members(), remove.peer()));
             }
-            return successor(current, without(current.members(), remove.peer()));
-        }
-        if (change instanceof Change.Transfer transfer) {
-            if (current.seat(transfer.target()) < 0) {
-                throw new MembershipException(transfer.target() + " is not a voter and cannot lead");
+            case Change.Transfer transfer -> {
+                if (current.seat(transfer.target()) < 0) {
+                    throw new MembershipException(transfer.target() + " is not a voter and cannot lead");
+                }
+                yield current;
             }
-            return current;
-        }
-        throw new AssertionError("unhandled: " + change);
+        };
     }
 
     private static void checkExpected(

@@ -58,36 +58,21 @@ public final class PaxosReplica {
     }
 
     private void dispatch(PeerId from, Message message) {
-        if (message instanceof Message.Accept accept) {
-            roles.accept(from, accept);
-        } else if (message instanceof Message.Accepted accepted) {
-            roles.accepted(from, accepted);
-        } else if (message instanceof Message.Probe probe) {
-            roles.probe(from, probe);
-        } else if (message instanceof Message.Confirmed confirmed) {
-            roles.confirmed(from, confirmed);
-        } else if (message instanceof Message.Inquiry inquiry) {
-            roles.inquiry(from, inquiry);
-        } else if (message instanceof Message.Standing standing) {
-            roles.standing(from, standing);
-        } else if (message instanceof Message.Prepare prepare) {
-            roles.prepare(from, prepare);
-        } else if (message instanceof Message.Promise promise) {
-            roles.promise(from, promise);
-        } else if (message instanceof Message.Rejected rejected) {
-            roles.rejected(from, rejected);
-        } else if (message instanceof Message.TakeOver takeOver) {
-            roles.takeOver(from, takeOver);
-        } else if (message instanceof Message.Fetch fetch) {
-            learner.reader.serve(from, fetch);
-        } else if (message instanceof Message.Fetched fetched) {
-            roles.fetched(from, fetched);
-        } else if (message instanceof Message.Gather gather) {
-            learner.reader.serve(from, gather);
-        } else if (message instanceof Message.Gathered gathered) {
-            learner.gathering.gathered(from, gathered);
-        } else {
-            throw new AssertionError("unhandled: " + message);
+        switch (message) {
+            case Message.Accept accept -> roles.accept(from, accept);
+            case Message.Accepted accepted -> roles.accepted(from, accepted);
+            case Message.Probe probe -> roles.probe(from, probe);
+            case Message.Confirmed confirmed -> roles.confirmed(from, confirmed);
+            case Message.Inquiry inquiry -> roles.inquiry(from, inquiry);
+            case Message.Standing standing -> roles.standing(from, standing);
+            case Message.Prepare prepare -> roles.prepare(from, prepare);
+            case Message.Promise promise -> roles.promise(from, promise);
+            case Message.Rejected rejected -> roles.rejected(from, rejected);
+            case Message.TakeOver takeOver -> roles.takeOver(from, takeOver);
+            case Message.Fetch fetch -> learner.reader.serve(from, fetch);
+            case Message.Fetched fetched -> roles.fetched(from, fetched);
+            case Message.Gather gather -> learner.reader.serve(from, gather);
+            case Message.Gathered gathered -> learner.gathering.gathered(from, gathered);
         }
     }
 

@@ -238,40 +238,36 @@ final class ReplicaRunner {
     }
 
     private void act(Action action) {
-        if (action instanceof Action.Send send) {
-            engine.network().send(send.to(), group, send.message(), engine.hasManyActiveGroups());
-        } else if (action instanceof Action.Persist persist) {
-            disk.append(persist.sequence(), persist.record());
-        } else if (action instanceof Action.Deliver deliver) {
-            applyQueue.deliver(proposals.chosen(deliver));
-            delayedApply.delivered(deliver.payload().length());
-        } else if (action instanceof Action.ReadConfirmed confirmed) {
-            requests.confirmed(confirmed);
-        } else if (action instanceof Action.ReadFailed failed) {
-            requests.failed(failed);
-        } else if (action instanceof Action.Load load) {
-            load(load, disk);
-        } else if (action instanceof Action.Trim) {
-            requests.trimmed();
-        } else if (action instanceof Action.Ready ready) {
-            leadership.ready(ready.epoch(), applyQueue);
-        } else if (action instanceof Action.Deposed deposed) {
-            leadership.deposed();
-            proposals.failAfter(deposed.committed(), RejectReason.NOT_LEADER, "the leader's epoch has ended");
-        } else if (action instanceof Action.FetchCheckpoint fetch) {
-            catchUp.fetch(fetch, listener);
-        } else if (action instanceof Action.InstallCheckpoint) {
-            proposals.failAfter(-1, RejectReason.NOT_LEADER, "the former leader has fallen behind");
-            catchUp.install(applyQueue, listener);
-        } else if (action instanceof Action.DiscardCheckpoint) {
-            catchUp.discard();
-        } else if (action instanceof Action.Pause pause) {
-            leadership.pause(pause.id(), () -> post((core, now) -> core.paused(now, pause.id())));
-        } else if (action instanceof Action.Finished finished) {
-            leadership.finished(finished.id());
-            requests.finished(finished);
-        } else if (!(action instanceof Action.ViewChanged)) {
-            throw new AssertionError("unhandled: " + action);
+        switch (action) {
+            case Action.Send send ->
+                engine.network().send(send.to(), group, send.message(), engine.hasManyActiveGroups());
+            case Action.Persist persist -> disk.append(persist.sequence(), persist.record());
+            case Action.Deliver deliver -> {
+                applyQueue.deliver(proposals.chosen(deliver));
+                delayedApply.delivered(deliver.payload().length());
+            }
+            case Action.ReadConfirmed confirmed -> requests.confirmed(confirmed);
+            case Action.ReadFailed failed -> requests.failed(failed);
+            case Action.Load load -> load(load, disk);
+            case Action.Trim _ -> requests.trimmed();
+            case Action.Ready ready -> leadership.ready(ready.epoch(), applyQueue);
+            case Action.Deposed deposed -> {
+                leadership.deposed();
+                proposals.failAfter(deposed.committed(), RejectReason.NOT_LEADER, "the leader's epoch has ended");
+            }
+            case Action.FetchCheckpoint fetch -> catchUp.fetch(fetch, listener);
+            case Action.InstallCheckpoint _ -> {
+                proposals.failAfter(-1, RejectReason.NOT_LEADER, "the former leader has fallen behind");
+                catchUp.install(applyQueue, listener);
+            }
+            case Action.DiscardCheckpoint _ -> catchUp.discard();
+            case Action.Pause pause ->
+                leadership.pause(pause.id(), () -> post((core, now) -> core.paused(now, pause.id())));
+            case Action.Finished finished -> {
+                leadership.finished(finished.id());
+                requests.finished(finished);
+            }
+            case Action.ViewChanged _ -> {}
         }
     }
 

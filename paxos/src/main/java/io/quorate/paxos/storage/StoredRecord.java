@@ -54,12 +54,10 @@ sealed interface StoredRecord {
     record Encoded(StoredRecord record, LogRecord bytes) {}
 
     static StoredRecord of(UUID group, DurableRecord record) {
-        if (record instanceof Vote vote) {
-            return new GroupVote(group, vote);
-        } else if (record instanceof AcceptorState state) {
-            return new GroupState(group, state, false);
-        }
-        throw new AssertionError("unhandled: " + record);
+        return switch (record) {
+            case Vote vote -> new GroupVote(group, vote);
+            case AcceptorState state -> new GroupState(group, state, false);
+        };
     }
 
     /** Encodes this record, with the {@link SyncProof} that the log is durable up to an entry. */
@@ -70,15 +68,15 @@ sealed interface StoredRecord {
                 .u8(MAGIC >> 8)
                 .u8(MAGIC)
                 .u8(VERSION);
-        if (this instanceof GroupVote vote) {
-            ValueCodec.writeVote(out.u8(VOTE).uuid(vote.group()), vote.vote());
-        } else if (this instanceof GroupState state) {
-            ValueCodec.writeState(out.u8(state.deleted() ? TOMBSTONE : STATE).uuid(state.group()), state.state());
-        } else if (this instanceof Header header) {
-            ValueCodec.writePeerId(out.u8(HEADER), header.owner());
-            out.number(header.first().value());
-        } else {
-            throw new AssertionError("unhandled: " + this);
+        switch (this) {
+            case GroupVote vote -> ValueCodec.writeVote(out.u8(VOTE).uuid(vote.group()), vote.vote());
+            case GroupState state ->
+                ValueCodec.writeState(
+                        out.u8(state.deleted() ? TOMBSTONE : STATE).uuid(state.group()), state.state());
+            case Header header -> {
+                ValueCodec.writePeerId(out.u8(HEADER), header.owner());
+                out.number(header.first().value());
+            }
         }
         return new Encoded(this, SyncProof.record(durable, out.parts()));
     }

@@ -30,43 +30,44 @@ final class MessageCodec {
     private MessageCodec() {}
 
     static void write(Encoder out, Message message) {
-        if (message instanceof Message.Accept m) {
-            begin(out, ACCEPT, m.ballot()).number(m.first()).list(m.entries(), ValueCodec::writeEntry);
-            out.number(m.committed()).number(m.floor());
-        } else if (message instanceof Message.Accepted m) {
-            begin(out, ACCEPTED, m.ballot()).number(m.received()).number(m.durable());
-            out.number(m.full()).number(m.committed()).number(m.whole());
-            out.flag(m.gap()).flag(m.electable());
-        } else if (message instanceof Message.Probe m) {
-            begin(out, PROBE, m.ballot()).number(m.number());
-        } else if (message instanceof Message.Confirmed m) {
-            begin(out, CONFIRMED, m.ballot()).number(m.number());
-        } else if (message instanceof Message.Inquiry m) {
-            begin(out, INQUIRY, m.promised()).number(m.configuration());
-            out.number(m.committed()).number(m.bid());
-        } else if (message instanceof Message.Standing m) {
-            begin(out, STANDING, m.promised()).number(m.committed()).flag(m.supports());
-        } else if (message instanceof Message.Prepare m) {
-            begin(out, PREPARE, m.ballot()).number(m.committed()).number(m.from());
-        } else if (message instanceof Message.Promise m) {
-            begin(out, PROMISE, m.ballot()).number(m.committed()).number(m.from());
-            out.list(m.votes(), ValueCodec::writeVote).flag(m.more());
-        } else if (message instanceof Message.Rejected m) {
-            ValueCodec.writeBallot(begin(out, REJECTED, m.ballot()), m.promised());
-            out.number(m.committed());
-        } else if (message instanceof Message.TakeOver m) {
-            begin(out, TAKE_OVER, m.ballot()).number(m.committed());
-        } else if (message instanceof Message.Fetch m) {
-            out.u8(FETCH).number(m.from());
-        } else if (message instanceof Message.Fetched m) {
-            out.u8(FETCHED).number(m.base()).number(m.committed()).list(m.votes(), ValueCodec::writeVote);
-        } else if (message instanceof Message.Gather m) {
-            out.u8(GATHER).list(m.slots(), Encoder::number).flag(m.cut().isPresent());
-            m.cut().ifPresent(cut -> ValueCodec.writeCut(out, cut));
-        } else if (message instanceof Message.Gathered m) {
-            out.u8(GATHERED).number(m.base()).number(m.committed()).list(m.votes(), ValueCodec::writeVote);
-        } else {
-            throw new AssertionError("unhandled: " + message);
+        switch (message) {
+            case Message.Accept m -> {
+                begin(out, ACCEPT, m.ballot()).number(m.first()).list(m.entries(), ValueCodec::writeEntry);
+                out.number(m.committed()).number(m.floor());
+            }
+            case Message.Accepted m -> {
+                begin(out, ACCEPTED, m.ballot()).number(m.received()).number(m.durable());
+                out.number(m.full()).number(m.committed()).number(m.whole());
+                out.flag(m.gap()).flag(m.electable());
+            }
+            case Message.Probe m -> begin(out, PROBE, m.ballot()).number(m.number());
+            case Message.Confirmed m -> begin(out, CONFIRMED, m.ballot()).number(m.number());
+            case Message.Inquiry m -> {
+                begin(out, INQUIRY, m.promised()).number(m.configuration());
+                out.number(m.committed()).number(m.bid());
+            }
+            case Message.Standing m ->
+                begin(out, STANDING, m.promised()).number(m.committed()).flag(m.supports());
+            case Message.Prepare m ->
+                begin(out, PREPARE, m.ballot()).number(m.committed()).number(m.from());
+            case Message.Promise m -> {
+                begin(out, PROMISE, m.ballot()).number(m.committed()).number(m.from());
+                out.list(m.votes(), ValueCodec::writeVote).flag(m.more());
+            }
+            case Message.Rejected m -> {
+                ValueCodec.writeBallot(begin(out, REJECTED, m.ballot()), m.promised());
+                out.number(m.committed());
+            }
+            case Message.TakeOver m -> begin(out, TAKE_OVER, m.ballot()).number(m.committed());
+            case Message.Fetch m -> out.u8(FETCH).number(m.from());
+            case Message.Fetched m ->
+                out.u8(FETCHED).number(m.base()).number(m.committed()).list(m.votes(), ValueCodec::writeVote);
+            case Message.Gather m -> {
+                out.u8(GATHER).list(m.slots(), Encoder::number).flag(m.cut().isPresent());
+                m.cut().ifPresent(cut -> ValueCodec.writeCut(out, cut));
+            }
+            case Message.Gathered m ->
+                out.u8(GATHERED).number(m.base()).number(m.committed()).list(m.votes(), ValueCodec::writeVote);
         }
     }
 

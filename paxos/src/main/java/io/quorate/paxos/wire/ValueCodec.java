@@ -112,23 +112,25 @@ public final class ValueCodec {
     }
 
     static void writeEntry(Encoder out, Entry entry) {
-        if (entry instanceof Entry.Payload payload) {
-            writeBallot(out.u8(PAYLOAD), entry.origin());
-            out.bytes(payload.bytes());
-        } else if (entry instanceof Entry.Share share) {
-            writeBallot(out.u8(SHARE), entry.origin());
-            writeCut(out, share.cut());
-            out.number(share.length()).bytes(share.bytes());
-        } else if (entry instanceof Entry.NoOp noOp) {
-            writeBallot(out.u8(NO_OP), entry.origin());
-            writeConfiguration(out, noOp.configuration());
-        } else if (entry instanceof Entry.StopSign stop) {
-            writeBallot(out.u8(STOP_SIGN), entry.origin());
-            writeConfiguration(out, stop.next());
-        } else if (entry instanceof Entry.Damaged) {
-            out.u8(DAMAGED);
-        } else {
-            throw new AssertionError("unhandled: " + entry);
+        switch (entry) {
+            case Entry.Payload payload -> {
+                writeBallot(out.u8(PAYLOAD), entry.origin());
+                out.bytes(payload.bytes());
+            }
+            case Entry.Share share -> {
+                writeBallot(out.u8(SHARE), entry.origin());
+                writeCut(out, share.cut());
+                out.number(share.length()).bytes(share.bytes());
+            }
+            case Entry.NoOp noOp -> {
+                writeBallot(out.u8(NO_OP), entry.origin());
+                writeConfiguration(out, noOp.configuration());
+            }
+            case Entry.StopSign stop -> {
+                writeBallot(out.u8(STOP_SIGN), entry.origin());
+                writeConfiguration(out, stop.next());
+            }
+            case Entry.Damaged _ -> out.u8(DAMAGED);
         }
     }
 

@@ -70,20 +70,14 @@ final class ApplicationApi {
     }
 
     static HttpReply reply(AppendOutcome outcome, Function<AppendOutcome.Committed, HttpReply> ifCommitted) {
-        if (outcome instanceof AppendOutcome.Committed committed) {
-            return ifCommitted.apply(committed);
-        }
-        if (outcome instanceof AppendOutcome.LeaderDurable) {
-            return HttpReply.empty(202);
-        }
-        if (outcome instanceof AppendOutcome.Rejected rejected) {
-            throw ApiErrors.of(rejected);
-        }
-        if (outcome instanceof AppendOutcome.Indeterminate unknown) {
-            throw HttpProblem.indeterminate(
-                    504, "INDETERMINATE", unknown.message() + "; it may have been applied or may still be");
-        }
-        throw new AssertionError("unhandled: " + outcome);
+        return switch (outcome) {
+            case AppendOutcome.Committed committed -> ifCommitted.apply(committed);
+            case AppendOutcome.LeaderDurable _ -> HttpReply.empty(202);
+            case AppendOutcome.Rejected rejected -> throw ApiErrors.of(rejected);
+            case AppendOutcome.Indeterminate unknown ->
+                throw HttpProblem.indeterminate(
+                        504, "INDETERMINATE", unknown.message() + "; it may have been applied or may still be");
+        };
     }
 
     static CompletableFuture<HttpReply> query(ShardTarget shard, HttpCall call) {

@@ -93,26 +93,22 @@ final class JsonSchemas {
 
     /** @param input whether it is part of a request, which takes no unknown field. A later version may add fields to a result */
     private Schema of(String name, Shape shape, boolean input) {
-        if (shape instanceof Shape.Scalar scalar) {
-            return scalar(scalar);
-        } else if (shape instanceof Shape.EnumOf names) {
-            return type("string")._enum(names.constants());
-        } else if (shape instanceof Shape.OptionalOf optional) {
-            return new Schema().anyOf(List.of(of(name, optional.value(), input), type("null")));
-        } else if (shape instanceof Shape.ListOf list) {
-            return array(of(name + "Item", list.element(), input));
-        } else if (shape instanceof Shape.SetOf set) {
-            return array(of(name + "Item", set.element(), input)).uniqueItems(true);
-        } else if (shape instanceof Shape.MapOf map) {
-            return map(name, map, input);
-        } else if (shape instanceof Shape.RecordOf record) {
-            return shared(name, record, record(name(name, record), record, input));
-        } else if (shape instanceof Shape.OneOf oneOf) {
-            // Generators make better classes of this than of oneOf.
-            Schema cases = object(name(name, oneOf), oneOf.cases(), input);
-            return shared(name, oneOf, cases.minProperties(1).maxProperties(1));
-        }
-        throw new AssertionError("unhandled: " + shape);
+        return switch (shape) {
+            case Shape.Scalar scalar -> scalar(scalar);
+            case Shape.EnumOf names -> type("string")._enum(names.constants());
+            case Shape.OptionalOf optional ->
+                new Schema().anyOf(List.of(of(name, optional.value(), input), type("null")));
+            case Shape.ListOf list -> array(of(name + "Item", list.element(), input));
+            case Shape.SetOf set ->
+                array(of(name + "Item", set.element(), input)).uniqueItems(true);
+            case Shape.MapOf map -> map(name, map, input);
+            case Shape.RecordOf record -> shared(name, record, record(name(name, record), record, input));
+            case Shape.OneOf oneOf -> {
+                // Generators make better classes of this than of oneOf.
+                Schema cases = object(name(name, oneOf), oneOf.cases(), input);
+                yield shared(name, oneOf, cases.minProperties(1).maxProperties(1));
+            }
+        };
     }
 
     /** Returns the name that all uses of a record share, or empty if it has none. */

@@ -39,20 +39,18 @@ final class CallQueries {
     /** @param layout that of the shard's version */
     static Bytes answer(Schema schema, Layout layout, Bytes query) {
         CallQuery.Question question = CallQuery.decode(query).question();
-        if (question instanceof CallQuery.Prepare prepare) {
-            return Answers.PREPARATION.encode(prepare(schema, layout, prepare));
-        } else if (question instanceof CallQuery.Merge merge) {
-            return merge(schema.forClients().query(schema.firstName(merge.name())), merge);
-        } else if (question instanceof CallQuery.Describe) {
-            return Answers.SERVICE.encode(new CallQuery.Service(
-                    schema.name(),
-                    layout.version(),
-                    operations(layout),
-                    layout.catalog().tables(),
-                    layout.catalog().outboxes(),
-                    eventLabels(layout)));
-        }
-        throw new AssertionError("unhandled: " + question);
+        return switch (question) {
+            case CallQuery.Prepare prepare -> Answers.PREPARATION.encode(prepare(schema, layout, prepare));
+            case CallQuery.Merge merge -> merge(schema.forClients().query(schema.firstName(merge.name())), merge);
+            case CallQuery.Describe _ ->
+                Answers.SERVICE.encode(new CallQuery.Service(
+                        schema.name(),
+                        layout.version(),
+                        operations(layout),
+                        layout.catalog().tables(),
+                        layout.catalog().outboxes(),
+                        eventLabels(layout)));
+        };
     }
 
     private static Preparation prepare(Schema schema, Layout layout, CallQuery.Prepare call) {

@@ -53,15 +53,15 @@ final class RowQueries {
 
     static Bytes answer(Layout layout, Bytes query, StateView view) {
         RowQuery.Question question = RowQuery.decode(query).question();
-        if (question instanceof RowQuery.Find find) {
-            return RawPage.CODEC.encode(new RowQueries(layout, find.filter(), find.after(), view).find(find.limit()));
-        } else if (question instanceof RowQuery.Count count) {
-            return RowQuery.Counted.CODEC.encode(
-                    new RowQueries(layout, count.filter(), count.after(), view).count(count.field()));
-        } else if (question instanceof RowQuery.Check check) {
-            return RowQuery.Checked.CODEC.encode(Corrections.check(layout.table(check.table()), check, view));
-        }
-        throw new AssertionError("unhandled: " + question);
+        return switch (question) {
+            case RowQuery.Find find ->
+                RawPage.CODEC.encode(new RowQueries(layout, find.filter(), find.after(), view).find(find.limit()));
+            case RowQuery.Count count ->
+                RowQuery.Counted.CODEC.encode(
+                        new RowQueries(layout, count.filter(), count.after(), view).count(count.field()));
+            case RowQuery.Check check ->
+                RowQuery.Checked.CODEC.encode(Corrections.check(layout.table(check.table()), check, view));
+        };
     }
 
     /** A unique index with duplicates has all its entries, and an operator needs it to find them. */

@@ -249,38 +249,41 @@ final class KvClients implements AutoCloseable {
                 throws InterruptedException, TimeoutException, ExecutionException {
             Duration timeout = timeout();
             AppendOutcome outcome = await(shard.append(command.encode(), WriteConcern.MAJORITY, timeout), timeout);
-            if (outcome instanceof Committed committed) {
-                silence.broken();
-                KvResult result = KvResult.decode(committed.result().value());
-                if (result instanceof KvResult.Done) {
-                    write.ok();
-                    known.put(key, value);
-                    count(operation, End.OK);
-                } else {
+            switch (outcome) {
+                case Committed committed -> {
+                    silence.broken();
+                    KvResult result = KvResult.decode(committed.result().value());
+                    if (result instanceof KvResult.Done) {
+                        write.ok();
+                        known.put(key, value);
+                        count(operation, End.OK);
+                    } else {
+                        write.fail();
+                        known.put(
+                                key,
+                                ((KvResult.Failed) result)
+                                        .actual()
+                                        .map(entry -> entry.value().utf8())
+                                        .orElse(null));
+                        count(operation, End.FAIL);
+                    }
+                    String other = acknowledged.put(committed.lsn(), name + "-" + written);
+                    if (other != null) {
+                        throw new AssertionError("two writes were acknowledged at LSN " + committed.lsn() + ": " + other
+                                + " and " + name + "-" + written);
+                    }
+                }
+                case Rejected _ -> {
+                    silence.other(outcome.toString());
                     write.fail();
-                    known.put(
-                            key,
-                            ((KvResult.Failed) result)
-                                    .actual()
-                                    .map(entry -> entry.value().utf8())
-                                    .orElse(null));
                     count(operation, End.FAIL);
                 }
-                String other = acknowledged.put(committed.lsn(), name + "-" + written);
-                if (other != null) {
-                    throw new AssertionError("two writes were acknowledged at LSN " + committed.lsn() + ": " + other
-                            + " and " + name + "-" + written);
+                case Indeterminate _ -> {
+                    silence.other(outcome.toString());
+                    write.info();
+                    count(operation, End.INFO);
                 }
-            } else if (outcome instanceof Rejected) {
-                silence.other(outcome.toString());
-                write.fail();
-                count(operation, End.FAIL);
-            } else if (outcome instanceof Indeterminate) {
-                silence.other(outcome.toString());
-                write.info();
-                count(operation, End.INFO);
-            } else {
-                throw new AssertionError("unhandled: " + outcome);
+                case AppendOutcome.LeaderDurable _ -> throw new AssertionError("a majority was asked for: " + outcome);
             }
         }
     }

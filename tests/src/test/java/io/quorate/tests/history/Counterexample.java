@@ -84,15 +84,10 @@ public record Counterexample(
     }
 
     private static String valueAfter(RegisterAction action, String before) {
-        if (action instanceof Read) {
-            return before;
-        }
-        if (action instanceof Write write) {
-            return write.value();
-        }
-        if (action instanceof CompareAndSet cas) {
-            return cas.value();
-        }
-        throw new AssertionError("unhandled: " + action);
+        return switch (action) {
+            case Read _ -> before;
+            case Write write -> write.value();
+            case CompareAndSet cas -> cas.value();
+        };
     }
 }

@@ -166,17 +166,14 @@ final class CounterexampleSearch {
 
     private static String[] valuesOf(Operation operation) {
         RegisterAction action = operation.action();
-        if (action instanceof Read read) {
-            // A read without an answer touches no value.
-            return operation.outcome() == Outcome.OK ? new String[] {read.value()} : new String[0];
-        }
-        if (action instanceof Write write) {
-            return new String[] {write.value()};
-        }
-        if (action instanceof CompareAndSet cas) {
-            return new String[] {cas.expected(), cas.value()};
-        }
-        throw new AssertionError("unhandled: " + action);
+        return switch (action) {
+            case Read read -> {
+                // A read without an answer touches no value.
+                yield operation.outcome() == Outcome.OK ? new String[] {read.value()} : new String[0];
+            }
+            case Write write -> new String[] {write.value()};
+            case CompareAndSet cas -> new String[] {cas.expected(), cas.value()};
+        };
     }
 
     private static List<Operation> withoutValues(List<Operation> part, Set<String> values) {

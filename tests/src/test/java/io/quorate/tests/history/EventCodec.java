@@ -64,17 +64,15 @@ final class EventCodec {
     }
 
     private static void writeValue(JsonGenerator json, RegisterAction action) throws IOException {
-        if (action instanceof Read read) {
-            json.writeString(read.value());
-        } else if (action instanceof Write write) {
-            json.writeString(write.value());
-        } else if (action instanceof CompareAndSet cas) {
-            json.writeStartArray();
-            json.writeString(cas.expected());
-            json.writeString(cas.value());
-            json.writeEndArray();
-        } else {
-            throw new AssertionError("unhandled: " + action);
+        switch (action) {
+            case Read read -> json.writeString(read.value());
+            case Write write -> json.writeString(write.value());
+            case CompareAndSet cas -> {
+                json.writeStartArray();
+                json.writeString(cas.expected());
+                json.writeString(cas.value());
+                json.writeEndArray();
+            }
         }
     }
 

@@ -51,16 +51,11 @@ public record Operation(
     }
 
     private String describeAction() {
-        if (action instanceof RegisterAction.Read read) {
-            return outcome == Outcome.OK ? "read -> " + quoted(read.value()) : "read";
-        }
-        if (action instanceof RegisterAction.Write write) {
-            return "write " + quoted(write.value());
-        }
-        if (action instanceof RegisterAction.CompareAndSet cas) {
-            return "cas " + quoted(cas.expected()) + " -> " + quoted(cas.value());
-        }
-        throw new AssertionError("unhandled: " + action);
+        return switch (action) {
+            case RegisterAction.Read read -> outcome == Outcome.OK ? "read -> " + quoted(read.value()) : "read";
+            case RegisterAction.Write write -> "write " + quoted(write.value());
+            case RegisterAction.CompareAndSet cas -> "cas " + quoted(cas.expected()) + " -> " + quoted(cas.value());
+        };
     }
 
     /** A value for a person: quoted, or the word absent. */

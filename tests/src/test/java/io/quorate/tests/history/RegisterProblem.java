@@ -66,18 +66,15 @@ final class RegisterProblem {
 
     private static Step step(Operation operation, ValueIds values) {
         RegisterAction action = operation.action();
-        if (action instanceof Read read) {
-            return new Step(operation, values.idOf(read.value()), Step.NONE);
-        }
-        if (action instanceof Write write) {
-            return new Step(operation, Step.NONE, values.idOf(write.value()));
-        }
-        if (action instanceof CompareAndSet cas) {
-            int expected = values.idOf(cas.expected());
-            int value = values.idOf(cas.value());
-            return new Step(operation, expected, expected == value ? Step.NONE : value);
-        }
-        throw new AssertionError("unhandled: " + action);
+        return switch (action) {
+            case Read read -> new Step(operation, values.idOf(read.value()), Step.NONE);
+            case Write write -> new Step(operation, Step.NONE, values.idOf(write.value()));
+            case CompareAndSet cas -> {
+                int expected = values.idOf(cas.expected());
+                int value = values.idOf(cas.value());
+                yield new Step(operation, expected, expected == value ? Step.NONE : value);
+            }
+        };
     }
 
     private static Step[] requiredOf(List<Step> steps) {

@@ -53,22 +53,23 @@ final class MergeCodec {
 
     static Bytes encode(MergeCommand command) {
         Encoder out = new Encoder().u8(VERSION);
-        if (command instanceof Put put) {
-            writeOptional(out.u8(PUT).bytes(put.key()).bytes(put.value()), put.context(), VersionVector::writeTo);
-        } else if (command instanceof Delete delete) {
-            writeOptional(out.u8(DELETE).bytes(delete.key()), delete.context(), VersionVector::writeTo);
-        } else if (command instanceof Increment increment) {
-            out.u8(INCREMENT).bytes(increment.key()).number(increment.delta());
-        } else if (command instanceof UpdateSet set) {
-            out.u8(UPDATE_SET).bytes(set.key()).list(set.add(), Encoder::bytes).list(set.remove(), Encoder::bytes);
-        } else if (command instanceof UpdateMap map) {
-            writeMap(out.u8(UPDATE_MAP).bytes(map.key()), map.put()).list(map.remove(), Encoder::bytes);
-        } else if (command instanceof Keep keep) {
-            keep.context().writeTo(out.u8(KEEP).bytes(keep.key()).u8(keep.type().ordinal()));
-        } else if (command instanceof Restore restore) {
-            writeState(restore.state(), out.u8(RESTORE));
-        } else {
-            throw new AssertionError("unhandled: " + command);
+        switch (command) {
+            case Put put ->
+                writeOptional(out.u8(PUT).bytes(put.key()).bytes(put.value()), put.context(), VersionVector::writeTo);
+            case Delete delete ->
+                writeOptional(out.u8(DELETE).bytes(delete.key()), delete.context(), VersionVector::writeTo);
+            case Increment increment -> out.u8(INCREMENT).bytes(increment.key()).number(increment.delta());
+            case UpdateSet set ->
+                out.u8(UPDATE_SET)
+                        .bytes(set.key())
+                        .list(set.add(), Encoder::bytes)
+                        .list(set.remove(), Encoder::bytes);
+            case UpdateMap map ->
+                writeMap(out.u8(UPDATE_MAP).bytes(map.key()), map.put()).list(map.remove(), Encoder::bytes);
+            case Keep keep ->
+                keep.context()
+                        .writeTo(out.u8(KEEP).bytes(keep.key()).u8(keep.type().ordinal()));
+            case Restore restore -> writeState(restore.state(), out.u8(RESTORE));
         }
         return out.toBytes();
     }
@@ -90,17 +91,17 @@ final class MergeCodec {
     static Bytes encode(MergeRead read) {
         Encoder out = new Encoder().u8(VERSION);
         MergeQuery query = read.query();
-        if (query instanceof MergeQuery.Get get) {
-            read.after().writeTo(out.u8(GET));
-            out.bytes(get.key());
-        } else if (query instanceof MergeQuery.Scan scan) {
-            read.after().writeTo(out.u8(SCAN));
-            writeOptional(out.bytes(scan.from()), scan.to(), (key, to) -> to.bytes(key));
-            out.number(scan.limit()).u8(scan.view().ordinal());
-        } else if (query instanceof MergeQuery.Digest) {
-            read.after().writeTo(out.u8(DIGEST));
-        } else {
-            throw new AssertionError("unhandled: " + query);
+        switch (query) {
+            case MergeQuery.Get get -> {
+                read.after().writeTo(out.u8(GET));
+                out.bytes(get.key());
+            }
+            case MergeQuery.Scan scan -> {
+                read.after().writeTo(out.u8(SCAN));
+                writeOptional(out.bytes(scan.from()), scan.to(), (key, to) -> to.bytes(key));
+                out.number(scan.limit()).u8(scan.view().ordinal());
+            }
+            case MergeQuery.Digest _ -> read.after().writeTo(out.u8(DIGEST));
         }
         return out.toBytes();
     }
@@ -122,23 +123,24 @@ final class MergeCodec {
 
     static Bytes encode(MergeResult result) {
         Encoder out = new Encoder().u8(VERSION);
-        if (result instanceof MergeResult.Written written) {
-            written.origin().writeTo(out.u8(WRITTEN));
-        } else if (result instanceof MergeResult.Found found) {
-            found.applied().writeTo(out.u8(FOUND));
-            writeOptional(out, found.state(), MergeCodec::writeState);
-        } else if (result instanceof MergeResult.Page page) {
-            page.applied().writeTo(out.u8(PAGE));
-            out.list(page.states(), (to, state) -> writeState(state, to));
-            writeOptional(out, page.next(), (key, to) -> to.bytes(key));
-        } else if (result instanceof MergeResult.Summary summary) {
-            summary.applied().writeTo(out.u8(SUMMARY));
-            out.number(summary.keys())
-                    .number(summary.conflicts())
-                    .number(summary.tombstones())
-                    .u64(summary.digest());
-        } else {
-            throw new AssertionError("unhandled: " + result);
+        switch (result) {
+            case MergeResult.Written written -> written.origin().writeTo(out.u8(WRITTEN));
+            case MergeResult.Found found -> {
+                found.applied().writeTo(out.u8(FOUND));
+                writeOptional(out, found.state(), MergeCodec::writeState);
+            }
+            case MergeResult.Page page -> {
+                page.applied().writeTo(out.u8(PAGE));
+                out.list(page.states(), (to, state) -> writeState(state, to));
+                writeOptional(out, page.next(), (key, to) -> to.bytes(key));
+            }
+            case MergeResult.Summary summary -> {
+                summary.applied().writeTo(out.u8(SUMMARY));
+                out.number(summary.keys())
+                        .number(summary.conflicts())
+                        .number(summary.tombstones())
+                        .u64(summary.digest());
+            }
         }
         return out.toBytes();
     }

@@ -35,45 +35,51 @@ final class CommandForm {
 
     static Bytes encode(StripeCommand command) {
         return BinaryForm.write(out -> {
-            if (command instanceof Begin begin) {
-                head(BEGIN, command, out);
-                BinaryForm.writeForm(begin.form(), out);
-                out.writeByte(begin.nodes().size());
-                for (NodeId node : begin.nodes()) {
-                    out.writeUTF(node.value());
+            switch (command) {
+                case Begin begin -> {
+                    head(BEGIN, command, out);
+                    BinaryForm.writeForm(begin.form(), out);
+                    out.writeByte(begin.nodes().size());
+                    for (NodeId node : begin.nodes()) {
+                        out.writeUTF(node.value());
+                    }
+                    out.writeLong(begin.replaces().value());
+                    out.writeLong(begin.lifeMillis());
                 }
-                out.writeLong(begin.replaces().value());
-                out.writeLong(begin.lifeMillis());
-            } else if (command instanceof Publish publish) {
-                head(PUBLISH, command, out);
-                out.writeLong(publish.version().value());
-                out.writeByte(publish.held().size());
-                for (int seat : publish.held()) {
-                    out.writeByte(seat);
+                case Publish publish -> {
+                    head(PUBLISH, command, out);
+                    out.writeLong(publish.version().value());
+                    out.writeByte(publish.held().size());
+                    for (int seat : publish.held()) {
+                        out.writeByte(seat);
+                    }
+                    out.writeLong(publish.length());
+                    out.writeInt(publish.crc32c());
                 }
-                out.writeLong(publish.length());
-                out.writeInt(publish.crc32c());
-            } else if (command instanceof Delete delete) {
-                head(DELETE, command, out);
-                out.writeLong(delete.version().value());
-            } else if (command instanceof Expire expire) {
-                head(EXPIRE, command, out);
-                out.writeLong(expire.version().value());
-            } else if (command instanceof Tier tier) {
-                head(TIER, command, out);
-                BinaryForm.writePolicy(tier.policy(), out);
-            } else if (command instanceof Move move) {
-                head(MOVE, command, out);
-                out.writeLong(move.version().value());
-                out.writeByte(move.seat());
-                out.writeUTF(move.node().value());
-            } else if (command instanceof Settle settle) {
-                head(SETTLE, command, out);
-                out.writeLong(settle.version().value());
-                out.writeByte(settle.seat());
-                out.writeLong(settle.epoch().value());
-            } else {
-                throw new AssertionError("unhandled: " + command);
+                case Delete delete -> {
+                    head(DELETE, command, out);
+                    out.writeLong(delete.version().value());
+                }
+                case Expire expire -> {
+                    head(EXPIRE, command, out);
+                    out.writeLong(expire.version().value());
+                }
+                case Tier tier -> {
+                    head(TIER, command, out);
+                    BinaryForm.writePolicy(tier.policy(), out);
+                }
+                case Move move -> {
+                    head(MOVE, command, out);
+                    out.writeLong(move.version().value());
+                    out.writeByte(move.seat());
+                    out.writeUTF(move.node().value());
+                }
+                case Settle settle -> {
+                    head(SETTLE, command, out);
+                    out.writeLong(settle.version().value());
+                    out.writeByte(settle.seat());
+                    out.writeLong(settle.epoch().value());
+                }
             }
         });
     }

@@ -127,26 +127,33 @@ public final class StripedObjects {
      */
     public ApplyResult apply(LogEntry entry) {
         StripeCommand command = StripeCommand.decode(entry.payload());
-        if (command instanceof Begin begin) {
-            return begin(begin, entry);
-        } else if (command instanceof Publish publish) {
-            return publish(publish);
-        } else if (command instanceof Delete delete) {
-            return delete(delete);
-        } else if (command instanceof Expire expire) {
-            return expire(expire, entry.timestampMillis());
-        } else if (command instanceof Tier tier) {
-            if (tier.policy().filter(policy -> isBare(policy.form())).isPresent()) {
-                return noRedundancy();
+        switch (command) {
+            case Begin begin -> {
+                return begin(begin, entry);
             }
-            tiering = tier.policy();
-            return changed(TIERING);
-        } else if (command instanceof Move move) {
-            return move(move, entry.lsn());
-        } else if (command instanceof Settle settle) {
-            return settle(settle);
+            case Publish publish -> {
+                return publish(publish);
+            }
+            case Delete delete -> {
+                return delete(delete);
+            }
+            case Expire expire -> {
+                return expire(expire, entry.timestampMillis());
+            }
+            case Tier tier -> {
+                if (tier.policy().filter(policy -> isBare(policy.form())).isPresent()) {
+                    return noRedundancy();
+                }
+                tiering = tier.policy();
+                return changed(TIERING);
+            }
+            case Move move -> {
+                return move(move, entry.lsn());
+            }
+            case Settle settle -> {
+                return settle(settle);
+            }
         }
-        throw new AssertionError("unhandled: " + command);
     }
 
     private ApplyResult begin(Begin command, LogEntry entry) {

@@ -36,37 +36,31 @@ public final class EntryText {
     }
 
     private static String words(KvCommand command) {
-        if (command instanceof KvCommand.Put put) {
-            return "put " + readable(put.key()) + " " + readable(put.value())
-                    + put.ttl().map(ttl -> " (ttl " + ttl.toMillis() + "ms)").orElse("");
-        }
-        if (command instanceof KvCommand.Delete delete) {
-            return "delete " + readable(delete.key());
-        }
-        if (command instanceof KvCommand.Transaction transaction) {
-            String conditions = transaction.conditions().stream()
-                    .map(condition -> readable(condition.key()) + " " + words(condition))
-                    .collect(Collectors.joining(", "));
-            String writes = transaction.writes().stream().map(EntryText::words).collect(Collectors.joining(", "));
-            return (conditions.isEmpty() ? "" : "if " + conditions + ": ") + writes;
-        }
-        throw new AssertionError("unhandled: " + command);
+        return switch (command) {
+            case KvCommand.Put put ->
+                "put " + readable(put.key()) + " " + readable(put.value())
+                        + put.ttl()
+                                .map(ttl -> " (ttl " + ttl.toMillis() + "ms)")
+                                .orElse("");
+            case KvCommand.Delete delete -> "delete " + readable(delete.key());
+            case KvCommand.Transaction transaction -> {
+                String conditions = transaction.conditions().stream()
+                        .map(condition -> readable(condition.key()) + " " + words(condition))
+                        .collect(Collectors.joining(", "));
+                String writes =
+                        transaction.writes().stream().map(EntryText::words).collect(Collectors.joining(", "));
+                yield (conditions.isEmpty() ? "" : "if " + conditions + ": ") + writes;
+            }
+        };
     }
 
     private static String words(KvCondition condition) {
-        if (condition instanceof KvCondition.ValueIs value) {
-            return "is " + readable(value.value());
-        }
-        if (condition instanceof KvCondition.VersionIs version) {
-            return "has version " + version.version();
-        }
-        if (condition instanceof KvCondition.Present) {
-            return "is present";
-        }
-        if (condition instanceof KvCondition.Absent) {
-            return "is absent";
-        }
-        throw new AssertionError("unhandled: " + condition);
+        return switch (condition) {
+            case KvCondition.ValueIs value -> "is " + readable(value.value());
+            case KvCondition.VersionIs version -> "has version " + version.version();
+            case KvCondition.Present _ -> "is present";
+            case KvCondition.Absent _ -> "is absent";
+        };
     }
 
     /** Text as it is, but control characters, bytes that are no text, and backslashes as escapes. */

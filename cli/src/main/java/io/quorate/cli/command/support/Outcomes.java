@@ -11,23 +11,25 @@ public final class Outcomes {
     private Outcomes() {}
 
     public static Committed committed(AppendOutcome outcome) {
-        if (outcome instanceof Committed committed) {
-            if (committed.result().refused()) {
-                throw new CommandFailure(
-                        ExitCode.REFUSED, committed.result().value().utf8());
+        return switch (outcome) {
+            case Committed committed -> {
+                if (committed.result().refused()) {
+                    throw new CommandFailure(
+                            ExitCode.REFUSED, committed.result().value().utf8());
+                }
+                yield committed;
             }
-            return committed;
-        }
-        if (outcome instanceof Rejected rejected) {
-            // An application's message may name the class of its exception.
-            String why =
-                    rejected.reason() == RejectReason.INVALID ? rejected.message() : Failures.plain(rejected.message());
-            throw new CommandFailure(
-                    Failures.ofReason(rejected.reason()), why + " [" + rejected.reason() + "]; it was not applied");
-        }
-        if (outcome instanceof Indeterminate indeterminate) {
-            throw new CommandFailure(ExitCode.INDETERMINATE, Failures.plain(indeterminate.message()));
-        }
-        throw new AssertionError("unhandled: " + outcome);
+            case Rejected rejected -> {
+                // An application's message may name the class of its exception.
+                String why = rejected.reason() == RejectReason.INVALID
+                        ? rejected.message()
+                        : Failures.plain(rejected.message());
+                throw new CommandFailure(
+                        Failures.ofReason(rejected.reason()), why + " [" + rejected.reason() + "]; it was not applied");
+            }
+            case Indeterminate indeterminate ->
+                throw new CommandFailure(ExitCode.INDETERMINATE, Failures.plain(indeterminate.message()));
+            case AppendOutcome.LeaderDurable _ -> throw new AssertionError("a majority was asked for: " + outcome);
+        };
     }
 }

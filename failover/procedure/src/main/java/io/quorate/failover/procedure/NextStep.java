@@ -18,18 +18,11 @@ public sealed interface NextStep<R> {
 
     /** Returns the same step with a converted result. */
     default <T> NextStep<T> map(Function<R, T> result) {
-        if (this instanceof Act<R> act) {
-            return new Act<>(act.progress(), act.change());
-        }
-        if (this instanceof Wait<R> wait) {
-            return new Wait<>(wait.progress(), wait.nanos());
-        }
-        if (this instanceof Done<R> done) {
-            return new Done<>(result.apply(done.result()));
-        }
-        if (this instanceof Undone<R> undone) {
-            return new Undone<>(undone.message());
-        }
-        throw new AssertionError("unhandled: " + this);
+        return switch (this) {
+            case Act<R> act -> new Act<>(act.progress(), act.change());
+            case Wait<R> wait -> new Wait<>(wait.progress(), wait.nanos());
+            case Done<R> done -> new Done<>(result.apply(done.result()));
+            case Undone<R> undone -> new Undone<>(undone.message());
+        };
     }
 }

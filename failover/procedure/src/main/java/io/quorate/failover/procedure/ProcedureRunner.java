@@ -171,28 +171,29 @@ public final class ProcedureRunner implements AutoCloseable {
     }
 
     private long take(NextStep<Result> step) {
-        if (step instanceof NextStep.Act<Result> act) {
-            add(act.progress());
-            confirm();
-            if (over || store.peek().isAborting() != aborting) {
+        switch (step) {
+            case NextStep.Act<Result> act -> {
+                add(act.progress());
+                confirm();
+                if (over || store.peek().isAborting() != aborting) {
+                    return 0;
+                }
+                act.change().run();
+                progressNanos = time.nanos();
+                failures = 0;
                 return 0;
             }
-            act.change().run();
-            progressNanos = time.nanos();
-            failures = 0;
-            return 0;
+            case NextStep.Wait<Result> wait -> {
+                note(wait.progress());
+                return wait.nanos();
+            }
+            case NextStep.Done<Result> done -> {
+                return end(State.DONE, done.result());
+            }
+            case NextStep.Undone<Result> undone -> {
+                return end(State.ABORTED, new Result(undone.message(), List.of(), Optional.empty(), List.of()));
+            }
         }
-        if (step instanceof NextStep.Wait<Result> wait) {
-            note(wait.progress());
-            return wait.nanos();
-        }
-        if (step instanceof NextStep.Done<Result> done) {
-            return end(State.DONE, done.result());
-        }
-        if (step instanceof NextStep.Undone<Result> undone) {
-            return end(State.ABORTED, new Result(undone.message(), List.of(), Optional.empty(), List.of()));
-        }
-        throw new AssertionError("unhandled: " + step);
     }
 
     private long end(State state, Result result) {

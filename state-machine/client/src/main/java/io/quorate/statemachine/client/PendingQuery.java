@@ -37,18 +37,16 @@ final class PendingQuery extends Query {
 
     void complete(List<AnswerFuture<?>> forCallbacks) {
         ReadAnswer answer = answer();
-        if (answer instanceof ReadAnswer.Found found) {
-            AnswerFuture.settle(future, found.result(), null, forCallbacks);
-        } else if (answer instanceof ReadAnswer.Refused refused) {
-            AnswerFuture.settle(
-                    future,
-                    null,
-                    refused.owner().isPresent()
-                            ? new ReadUnavailableException(refused.reason(), refused.message(), refused.owner())
-                            : exception(refused.reason(), refused.message()),
-                    forCallbacks);
-        } else {
-            throw new AssertionError("unhandled: " + answer);
+        switch (answer) {
+            case ReadAnswer.Found found -> AnswerFuture.settle(future, found.result(), null, forCallbacks);
+            case ReadAnswer.Refused refused ->
+                AnswerFuture.settle(
+                        future,
+                        null,
+                        refused.owner().isPresent()
+                                ? new ReadUnavailableException(refused.reason(), refused.message(), refused.owner())
+                                : exception(refused.reason(), refused.message()),
+                        forCallbacks);
         }
     }
 

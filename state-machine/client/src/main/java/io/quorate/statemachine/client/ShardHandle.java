@@ -304,22 +304,19 @@ final class ShardHandle implements ShardClient {
     private boolean perform(List<ShardAction> actions) {
         boolean sent = false;
         for (ShardAction action : actions) {
-            if (action instanceof ShardAction.Send send) {
-                send(send);
-                sent = true;
-            } else if (action instanceof ShardAction.Finish finish) {
-                finished(finish.appends());
-            } else if (action instanceof ShardAction.Ask ask) {
-                ask(ask);
-                sent = true;
-            } else if (action instanceof ShardAction.FinishReads finish) {
-                loop.finishQueries(finish.queries());
-            } else if (action instanceof ShardAction.Locate locate) {
-                locate(locate.address());
-            } else if (action instanceof ShardAction.Connect connect) {
-                loop.connect(connect.address());
-            } else {
-                throw new AssertionError("unhandled: " + action);
+            switch (action) {
+                case ShardAction.Send send -> {
+                    send(send);
+                    sent = true;
+                }
+                case ShardAction.Finish finish -> finished(finish.appends());
+                case ShardAction.Ask ask -> {
+                    ask(ask);
+                    sent = true;
+                }
+                case ShardAction.FinishReads finish -> loop.finishQueries(finish.queries());
+                case ShardAction.Locate locate -> locate(locate.address());
+                case ShardAction.Connect connect -> loop.connect(connect.address());
             }
         }
         return sent;

@@ -39,14 +39,14 @@ public final class KvApplication implements Application {
         } catch (CorruptFormatException e) {
             return ApplyResult.refusal(e.getMessage());
         }
-        if (command instanceof Write write) {
-            write(write, entry, KvExpiry.expires(write), transaction);
-            return ApplyResult.OK;
-        }
-        if (command instanceof Transaction conditional) {
-            return ApplyResult.of(apply(conditional, entry, transaction).encode());
-        }
-        throw new AssertionError("unhandled: " + command);
+        return switch (command) {
+            case Write write -> {
+                write(write, entry, KvExpiry.expires(write), transaction);
+                yield ApplyResult.OK;
+            }
+            case Transaction conditional ->
+                ApplyResult.of(apply(conditional, entry, transaction).encode());
+        };
     }
 
     @Override
@@ -89,12 +89,9 @@ public final class KvApplication implements Application {
         if (timed || write instanceof Delete) {
             KvExpiry.update(write, entry, transaction);
         }
-        if (write instanceof Put put) {
-            transaction.put(put.key(), KvRow.encode(transaction.revisionOf(entry), put.value()));
-        } else if (write instanceof Delete delete) {
-            transaction.delete(delete.key());
-        } else {
-            throw new AssertionError("unhandled: " + write);
+        switch (write) {
+            case Put put -> transaction.put(put.key(), KvRow.encode(transaction.revisionOf(entry), put.value()));
+            case Delete delete -> transaction.delete(delete.key());
         }
     }
 
@@ -112,13 +109,10 @@ public final class KvApplication implements Application {
         } catch (CorruptFormatException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
-        if (decoded instanceof Get get) {
-            return new KvResult.Found(read(get.key(), view)).encode();
-        }
-        if (decoded instanceof Range range) {
-            return page(range, view).encode();
-        }
-        throw new AssertionError("unhandled: " + decoded);
+        return switch (decoded) {
+            case Get get -> new KvResult.Found(read(get.key(), view)).encode();
+            case Range range -> page(range, view).encode();
+        };
     }
 
     private static KvResult.Page page(Range range, StateView view) {

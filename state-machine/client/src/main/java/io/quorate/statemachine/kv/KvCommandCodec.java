@@ -37,19 +37,17 @@ final class KvCommandCodec {
     }
 
     static Bytes encode(KvCommand command) {
-        if (command instanceof Put put) {
-            int size = 2 + put.key().length() + ttlBytes(put) + put.value().length();
-            return ttl(put, begin(kindOf(put), size).bytes16(put.key()))
-                    .raw(put.value())
-                    .toBytes();
-        }
-        if (command instanceof Delete delete) {
-            return begin(DELETE, delete.key().length()).raw(delete.key()).toBytes();
-        }
-        if (command instanceof Transaction transaction) {
-            return encode(transaction);
-        }
-        throw new AssertionError("unhandled: " + command);
+        return switch (command) {
+            case Put put -> {
+                int size = 2 + put.key().length() + ttlBytes(put) + put.value().length();
+                yield ttl(put, begin(kindOf(put), size).bytes16(put.key()))
+                        .raw(put.value())
+                        .toBytes();
+            }
+            case Delete delete ->
+                begin(DELETE, delete.key().length()).raw(delete.key()).toBytes();
+            case Transaction transaction -> encode(transaction);
+        };
     }
 
     private static Bytes encode(Transaction transaction) {
@@ -95,16 +93,11 @@ final class KvCommandCodec {
     }
 
     private static void encode(KvCondition condition, Encoder out) {
-        if (condition instanceof ValueIs is) {
-            out.u8(VALUE_IS).bytes16(is.key()).bytes32(is.value());
-        } else if (condition instanceof VersionIs is) {
-            out.u8(VERSION_IS).bytes16(is.key()).u64(is.version());
-        } else if (condition instanceof Present present) {
-            out.u8(PRESENT).bytes16(present.key());
-        } else if (condition instanceof Absent absent) {
-            out.u8(ABSENT).bytes16(absent.key());
-        } else {
-            throw new AssertionError("unhandled: " + condition);
+        switch (condition) {
+            case ValueIs is -> out.u8(VALUE_IS).bytes16(is.key()).bytes32(is.value());
+            case VersionIs is -> out.u8(VERSION_IS).bytes16(is.key()).u64(is.version());
+            case Present present -> out.u8(PRESENT).bytes16(present.key());
+            case Absent absent -> out.u8(ABSENT).bytes16(absent.key());
         }
     }
 

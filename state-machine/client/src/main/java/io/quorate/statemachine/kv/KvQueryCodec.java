@@ -13,19 +13,19 @@ final class KvQueryCodec {
     private KvQueryCodec() {}
 
     static Bytes encode(KvQuery query) {
-        if (query instanceof Get get) {
-            return KvCommandCodec.begin(GET, get.key().length()).raw(get.key()).toBytes();
-        }
-        if (query instanceof Range range) {
-            Bytes to = range.to().orElse(Bytes.EMPTY);
-            return KvCommandCodec.begin(RANGE, 7 + range.from().length() + to.length())
-                    .i32(range.limit())
-                    .bytes16(range.from())
-                    .flag(range.to().isPresent())
-                    .raw(to)
-                    .toBytes();
-        }
-        throw new AssertionError("unhandled: " + query);
+        return switch (query) {
+            case Get get ->
+                KvCommandCodec.begin(GET, get.key().length()).raw(get.key()).toBytes();
+            case Range range -> {
+                Bytes to = range.to().orElse(Bytes.EMPTY);
+                yield KvCommandCodec.begin(RANGE, 7 + range.from().length() + to.length())
+                        .i32(range.limit())
+                        .bytes16(range.from())
+                        .flag(range.to().isPresent())
+                        .raw(to)
+                        .toBytes();
+            }
+        };
     }
 
     static KvQuery decode(Bytes bytes) {

@@ -19,22 +19,19 @@ final class KvResultCodec {
     private KvResultCodec() {}
 
     static Bytes encode(KvResult result) {
-        if (result instanceof Done) {
-            return Bytes.EMPTY;
-        }
-        if (result instanceof Failed failed) {
-            Encoder out = KvCommandCodec.begin(FAILED, 3 + bytes(failed.actual()));
-            out.u16(failed.condition());
-            return out.optional(failed.actual(), KvResultCodec::entry).toBytes();
-        }
-        if (result instanceof Found found) {
-            Encoder out = KvCommandCodec.begin(FOUND, 1 + bytes(found.entry()));
-            return out.optional(found.entry(), KvResultCodec::entry).toBytes();
-        }
-        if (result instanceof Page page) {
-            return encode(page);
-        }
-        throw new AssertionError("unhandled: " + result);
+        return switch (result) {
+            case Done _ -> Bytes.EMPTY;
+            case Failed failed -> {
+                Encoder out = KvCommandCodec.begin(FAILED, 3 + bytes(failed.actual()));
+                out.u16(failed.condition());
+                yield out.optional(failed.actual(), KvResultCodec::entry).toBytes();
+            }
+            case Found found -> {
+                Encoder out = KvCommandCodec.begin(FOUND, 1 + bytes(found.entry()));
+                yield out.optional(found.entry(), KvResultCodec::entry).toBytes();
+            }
+            case Page page -> encode(page);
+        };
     }
 
     private static Bytes encode(Page page) {

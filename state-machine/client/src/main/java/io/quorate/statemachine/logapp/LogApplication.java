@@ -37,14 +37,14 @@ public final class LogApplication implements Application {
         } catch (CorruptFormatException e) {
             return ApplyResult.refusal(e.getMessage());
         }
-        if (command instanceof Append append) {
-            transaction.put(LogFormat.key(entry.lsn().value()), append.data());
-            return ApplyResult.OK;
-        }
-        if (command instanceof TruncateBelow truncate) {
-            return ApplyResult.of(truncate(truncate.lsn(), transaction).encode());
-        }
-        throw new AssertionError("unhandled: " + command);
+        return switch (command) {
+            case Append append -> {
+                transaction.put(LogFormat.key(entry.lsn().value()), append.data());
+                yield ApplyResult.OK;
+            }
+            case TruncateBelow truncate ->
+                ApplyResult.of(truncate(truncate.lsn(), transaction).encode());
+        };
     }
 
     @Override
@@ -72,13 +72,10 @@ public final class LogApplication implements Application {
         } catch (CorruptFormatException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
-        if (decoded instanceof Read read) {
-            return read(read, view).encode();
-        }
-        if (decoded instanceof Bounds) {
-            return bounds(view).encode();
-        }
-        throw new AssertionError("unhandled: " + decoded);
+        return switch (decoded) {
+            case Read read -> read(read, view).encode();
+            case Bounds _ -> bounds(view).encode();
+        };
     }
 
     private static LogPage read(Read read, StateView view) {

@@ -41,15 +41,16 @@ public sealed interface LogCommand {
     }
 
     default Bytes encode() {
-        if (this instanceof Append append) {
-            Bytes data = append.data();
-            return LogFormat.begin(LogFormat.APPEND, data.length()).raw(data).toBytes();
-        }
-        if (this instanceof TruncateBelow truncate) {
-            Encoder out = LogFormat.begin(LogFormat.TRUNCATE, Long.BYTES);
-            return out.u64(truncate.lsn().value()).toBytes();
-        }
-        throw new AssertionError("unhandled: " + this);
+        return switch (this) {
+            case Append append -> {
+                Bytes data = append.data();
+                yield LogFormat.begin(LogFormat.APPEND, data.length()).raw(data).toBytes();
+            }
+            case TruncateBelow truncate -> {
+                Encoder out = LogFormat.begin(LogFormat.TRUNCATE, Long.BYTES);
+                yield out.u64(truncate.lsn().value()).toBytes();
+            }
+        };
     }
 
     /** @throws CorruptFormatException if the bytes are no command of a known version */

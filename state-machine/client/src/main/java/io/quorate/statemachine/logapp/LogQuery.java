@@ -45,14 +45,14 @@ public sealed interface LogQuery {
     }
 
     default Bytes encode() {
-        if (this instanceof Read read) {
-            Encoder out = LogFormat.begin(LogFormat.READ, 16).u64(read.from().value());
-            return out.i32(read.maxEntries()).i32(read.maxBytes()).toBytes();
-        }
-        if (this instanceof Bounds) {
-            return Bytes.wrap(new byte[] {LogFormat.VERSION, LogFormat.BOUNDS});
-        }
-        throw new AssertionError("unhandled: " + this);
+        return switch (this) {
+            case Read read -> {
+                Encoder out =
+                        LogFormat.begin(LogFormat.READ, 16).u64(read.from().value());
+                yield out.i32(read.maxEntries()).i32(read.maxBytes()).toBytes();
+            }
+            case Bounds _ -> Bytes.wrap(new byte[] {LogFormat.VERSION, LogFormat.BOUNDS});
+        };
     }
 
     /** @throws CorruptFormatException if the bytes are no query of a known version */

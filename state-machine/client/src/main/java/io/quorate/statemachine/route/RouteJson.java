@@ -50,21 +50,21 @@ public final class RouteJson {
 
     public static ObjectNode write(Route route) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
-        if (route instanceof HashRing ring) {
-            ring.arcs().forEach(shard -> node.withArray("/hash").add(shard.value()));
-        } else if (route instanceof KeyRanges ranges) {
-            for (Range range : ranges.ranges()) {
-                ObjectNode written = node.withArray("/ranges").addObject();
-                if (!range.from().isEmpty()) {
-                    written.put("from", range.from());
+        switch (route) {
+            case HashRing ring ->
+                ring.arcs().forEach(shard -> node.withArray("/hash").add(shard.value()));
+            case KeyRanges ranges -> {
+                for (Range range : ranges.ranges()) {
+                    ObjectNode written = node.withArray("/ranges").addObject();
+                    if (!range.from().isEmpty()) {
+                        written.put("from", range.from());
+                    }
+                    if (!range.to().isEmpty()) {
+                        written.put("to", range.to());
+                    }
+                    written.put("shard", range.shard().value());
                 }
-                if (!range.to().isEmpty()) {
-                    written.put("to", range.to());
-                }
-                written.put("shard", range.shard().value());
             }
-        } else {
-            throw new AssertionError("unhandled: " + route);
         }
         return node;
     }

@@ -45,34 +45,31 @@ final class AnswerRuns {
 
     private int foldFrom(int first) {
         Answer answer = answers.get(first);
-        if (answer instanceof Answer.Appended appended) {
-            return foldAppends(first, appended);
-        }
-        if (answer instanceof Answer.Found found) {
-            return foldResults(first, found);
-        }
-        if (answer instanceof Answer.Refused refused) {
-            int end = first + 1;
-            while (end < answers.size()
-                    && follows(first, end)
-                    && answers.get(end) instanceof Answer.Refused next
-                    && next.reason() == refused.reason()
-                    && next.shard().equals(refused.shard())
-                    && next.message().equals(refused.message())) {
-                end++;
+        return switch (answer) {
+            case Answer.Appended appended -> foldAppends(first, appended);
+            case Answer.Found found -> foldResults(first, found);
+            case Answer.Refused refused -> {
+                int end = first + 1;
+                while (end < answers.size()
+                        && follows(first, end)
+                        && answers.get(end) instanceof Answer.Refused next
+                        && next.reason() == refused.reason()
+                        && next.shard().equals(refused.shard())
+                        && next.message().equals(refused.message())) {
+                    end++;
+                }
+                responses.add(rejected(
+                        refused.id(),
+                        end - first,
+                        refused.shard(),
+                        new Rejected(refused.reason(), refused.message(), refused.owner())));
+                yield end;
             }
-            responses.add(rejected(
-                    refused.id(),
-                    end - first,
-                    refused.shard(),
-                    new Rejected(refused.reason(), refused.message(), refused.owner())));
-            return end;
-        }
-        if (answer instanceof Answer.Ready ready) {
-            responses.add(ready.response());
-            return first + 1;
-        }
-        throw new AssertionError("unhandled: " + answer);
+            case Answer.Ready ready -> {
+                responses.add(ready.response());
+                yield first + 1;
+            }
+        };
     }
 
     private boolean follows(int first, int next) {
@@ -107,22 +104,19 @@ final class AnswerRuns {
 
     private ServerResponse run(Answer.Appended first, int count) {
         AppendOutcome outcome = first.outcome();
-        if (outcome instanceof Committed committed) {
-            long offset = committed.revision() - committed.lsn().value();
-            return committed.missing().isEmpty()
-                    ? new CommittedRun(first.id(), count, committed.lsn(), committed.result(), offset)
-                    : new CommittedShort(first.id(), committed.lsn(), committed.result(), committed.missing(), offset);
-        }
-        if (outcome instanceof LeaderDurable durable) {
-            return new DurableRun(first.id(), count, durable.epoch(), durable.index());
-        }
-        if (outcome instanceof Rejected rejected) {
-            return rejected(first.id(), count, Optional.of(first.shard()), rejected);
-        }
-        if (outcome instanceof Indeterminate indeterminate) {
-            return new IndeterminateRun(first.id(), count, indeterminate.message(), indeterminate.forgotten());
-        }
-        throw new AssertionError("unhandled: " + outcome);
+        return switch (outcome) {
+            case Committed committed -> {
+                long offset = committed.revision() - committed.lsn().value();
+                yield committed.missing().isEmpty()
+                        ? new CommittedRun(first.id(), count, committed.lsn(), committed.result(), offset)
+                        : new CommittedShort(
+                                first.id(), committed.lsn(), committed.result(), committed.missing(), offset);
+            }
+            case LeaderDurable durable -> new DurableRun(first.id(), count, durable.epoch(), durable.index());
+            case Rejected rejected -> rejected(first.id(), count, Optional.of(first.shard()), rejected);
+            case Indeterminate indeterminate ->
+                new IndeterminateRun(first.id(), count, indeterminate.message(), indeterminate.forgotten());
+        };
     }
 
     private int foldResults(int first, Answer.Found found) {

@@ -106,18 +106,14 @@ final class RequestHandler {
     }
 
     void handle(ClientRequest request) {
-        if (request instanceof AppendGroup group) {
-            handleAppends(group);
-        } else if (request instanceof QueryGroup group) {
-            DeferredWakeups.during(() -> handleQueries(group)); // They then share one round of confirmation.
-        } else if (request instanceof Locate locate) {
-            handleLocate(locate);
-        } else if (request instanceof Ping ping) {
-            ready(ping.id(), new Pong(ping.id()));
-        } else if (request instanceof Hello hello) {
-            handleHello(hello);
-        } else {
-            throw new AssertionError("unhandled: " + request);
+        switch (request) {
+            case AppendGroup group -> handleAppends(group);
+            case QueryGroup group -> {
+                DeferredWakeups.during(() -> handleQueries(group)); // They then share one round of confirmation.
+            }
+            case Locate locate -> handleLocate(locate);
+            case Ping ping -> ready(ping.id(), new Pong(ping.id()));
+            case Hello hello -> handleHello(hello);
         }
     }
 

@@ -263,27 +263,24 @@ public final class ClusterTopology {
     }
 
     private void apply(Step step, List<Step.Send> sends, PlannedMembers members) {
-        if (step instanceof Step.Place place) {
-            admin.typed().placeNode(place.node(), place.zone());
-        } else if (step instanceof Step.Create create) {
-            create(create);
-            members.created(create.shard(), create.form());
-        } else if (step instanceof Step.Add add) {
-            Peer peer = registered(add.node(), add.role());
-            // Whichever node answers at the address is added, so check that it is this one.
-            calls.eventually(
-                    System.nanoTime() + ClusterCalls.STEP.toNanos(),
-                    "node " + add.node(),
-                    () -> calls.call(peer, NodeOps.HELLO, EMPTY));
-            members.add(add.shard(), peer.address(), add.role());
-        } else if (step instanceof Step.Remove remove) {
-            members.remove(remove.shard(), remove.node());
-        } else if (step instanceof Step.Stripe stripe) {
-            stripe(stripe);
-        } else if (step instanceof Step.Send send) {
-            send(send, sends, true);
-        } else {
-            throw new AssertionError("unhandled: " + step);
+        switch (step) {
+            case Step.Place place -> admin.typed().placeNode(place.node(), place.zone());
+            case Step.Create create -> {
+                create(create);
+                members.created(create.shard(), create.form());
+            }
+            case Step.Add add -> {
+                Peer peer = registered(add.node(), add.role());
+                // Whichever node answers at the address is added, so check that it is this one.
+                calls.eventually(
+                        System.nanoTime() + ClusterCalls.STEP.toNanos(),
+                        "node " + add.node(),
+                        () -> calls.call(peer, NodeOps.HELLO, EMPTY));
+                members.add(add.shard(), peer.address(), add.role());
+            }
+            case Step.Remove remove -> members.remove(remove.shard(), remove.node());
+            case Step.Stripe stripe -> stripe(stripe);
+            case Step.Send send -> send(send, sends, true);
         }
     }
 

@@ -145,18 +145,15 @@ class StoreModelTest {
         }
 
         void perform(Action action) {
-            if (action instanceof Write write) {
-                write(write);
-            } else if (action instanceof TakeCheckpoint) {
-                Path directory = root.resolve("checkpoint-" + checkpoints.size());
-                assertThat(store.checkpoint(directory)).isEqualTo(model.position());
-                checkpoints.add(new Copy(directory, model));
-            } else if (action instanceof Reopen reopen) {
-                reopen(reopen.which() % (checkpoints.size() + 1));
-            } else if (action instanceof TakeSnapshot) {
-                snapshots.add(new Still(store.snapshot(), model));
-            } else {
-                throw new AssertionError("unhandled: " + action);
+            switch (action) {
+                case Write write -> write(write);
+                case TakeCheckpoint _ -> {
+                    Path directory = root.resolve("checkpoint-" + checkpoints.size());
+                    assertThat(store.checkpoint(directory)).isEqualTo(model.position());
+                    checkpoints.add(new Copy(directory, model));
+                }
+                case Reopen reopen -> reopen(reopen.which() % (checkpoints.size() + 1));
+                case TakeSnapshot _ -> snapshots.add(new Still(store.snapshot(), model));
             }
         }
 

@@ -10,24 +10,16 @@ final class ShapeFormat {
     private ShapeFormat() {}
 
     static String kind(Shape shape) {
-        if (shape instanceof Shape.Scalar scalar) {
-            return scalar.name();
-        } else if (shape instanceof Shape.EnumOf) {
-            return "ENUM";
-        } else if (shape instanceof Shape.OptionalOf) {
-            return "OPTIONAL";
-        } else if (shape instanceof Shape.ListOf) {
-            return "LIST";
-        } else if (shape instanceof Shape.SetOf) {
-            return "SET";
-        } else if (shape instanceof Shape.MapOf) {
-            return "MAP";
-        } else if (shape instanceof Shape.RecordOf) {
-            return "RECORD";
-        } else if (shape instanceof Shape.OneOf) {
-            return "SEALED";
-        }
-        throw new AssertionError("unhandled: " + shape);
+        return switch (shape) {
+            case Shape.Scalar scalar -> scalar.name();
+            case Shape.EnumOf _ -> "ENUM";
+            case Shape.OptionalOf _ -> "OPTIONAL";
+            case Shape.ListOf _ -> "LIST";
+            case Shape.SetOf _ -> "SET";
+            case Shape.MapOf _ -> "MAP";
+            case Shape.RecordOf _ -> "RECORD";
+            case Shape.OneOf _ -> "SEALED";
+        };
     }
 
     /** The shapes that an optional or a collection holds. */

@@ -115,33 +115,33 @@ public final class MessageRequests {
 
     private static Optional<Bytes> keepAccounts(
             Messages.Bookkeeping command, LogEntry entry, StateTransaction transaction) {
-        if (command instanceof Settle settle) {
-            MessageQueue.settle(settle, entry, transaction);
-        } else if (command instanceof Introduce introduce) {
-            if (transaction.get(LedgerKeys.LOG).orElseThrow().isEmpty()) {
-                transaction.put(
-                        LedgerKeys.LOG, new TupleWriter().uuid(introduce.log()).toBytes());
+        switch (command) {
+            case Settle settle -> MessageQueue.settle(settle, entry, transaction);
+            case Introduce introduce -> {
+                if (transaction.get(LedgerKeys.LOG).orElseThrow().isEmpty()) {
+                    transaction.put(
+                            LedgerKeys.LOG,
+                            new TupleWriter().uuid(introduce.log()).toBytes());
+                }
+                return Optional.of(MessageLedger.of(transaction).encode());
             }
-            return Optional.of(MessageLedger.of(transaction).encode());
-        } else if (command instanceof Rewind rewind) {
-            return SenderChannels.rewind(rewind, entry, transaction)
-                    .map(row -> new TupleWriter().integer(row).toBytes());
-        } else if (command instanceof Disown disown) {
-            new MessageMarks(entry, transaction).disown(disown);
-        } else if (command instanceof AdvanceLoss step) {
-            return MessageLosses.advance(step, transaction).map(Loss.CODEC::encode);
-        } else if (command instanceof Forget rule) {
-            long nowMillis = transaction.wallClockMillis(entry);
-            boolean sent = MessageJournal.SENT.forget(
-                    rule, nowMillis, transaction, row -> SenderChannels.forget(row, transaction));
-            boolean applied = MessageJournal.APPLIED.forget(rule, nowMillis, transaction, row -> {});
-            return Optional.of(Forget.ANSWER.encode(sent || applied));
-        } else if (command instanceof Hold hold) {
-            MessageHolds.set(hold.id(), hold.millis(), entry, transaction);
-        } else if (command instanceof Release release) {
-            MessageHolds.set(release.id(), 0, entry, transaction);
-        } else {
-            throw new AssertionError("unhandled: " + command);
+            case Rewind rewind -> {
+                return SenderChannels.rewind(rewind, entry, transaction)
+                        .map(row -> new TupleWriter().integer(row).toBytes());
+            }
+            case Disown disown -> new MessageMarks(entry, transaction).disown(disown);
+            case AdvanceLoss step -> {
+                return MessageLosses.advance(step, transaction).map(Loss.CODEC::encode);
+            }
+            case Forget rule -> {
+                long nowMillis = transaction.wallClockMillis(entry);
+                boolean sent = MessageJournal.SENT.forget(
+                        rule, nowMillis, transaction, row -> SenderChannels.forget(row, transaction));
+                boolean applied = MessageJournal.APPLIED.forget(rule, nowMillis, transaction, row -> {});
+                return Optional.of(Forget.ANSWER.encode(sent || applied));
+            }
+            case Hold hold -> MessageHolds.set(hold.id(), hold.millis(), entry, transaction);
+            case Release release -> MessageHolds.set(release.id(), 0, entry, transaction);
         }
         return Optional.empty();
     }

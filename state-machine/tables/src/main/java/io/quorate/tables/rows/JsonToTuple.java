@@ -227,32 +227,33 @@ final class JsonToTuple {
     private void value(Shape shape) throws IOException {
         if (json.hasToken(JsonToken.VALUE_NULL) && takesNull(shape)) {
             zero(shape);
-        } else if (shape instanceof Scalar scalar) {
-            boolean number = json.currentToken() != null && json.currentToken().isNumeric() && NUMBERS.contains(scalar);
-            boolean flag = json.currentToken() != null && json.currentToken().isBoolean() && scalar == Scalar.BOOLEAN;
-            if (!number && !flag) {
-                expect(JsonToken.VALUE_STRING, ScalarText.expected(scalar));
+            return;
+        }
+        switch (shape) {
+            case Scalar scalar -> {
+                boolean number =
+                        json.currentToken() != null && json.currentToken().isNumeric() && NUMBERS.contains(scalar);
+                boolean flag =
+                        json.currentToken() != null && json.currentToken().isBoolean() && scalar == Scalar.BOOLEAN;
+                if (!number && !flag) {
+                    expect(JsonToken.VALUE_STRING, ScalarText.expected(scalar));
+                }
+                text(out, shape, json.getText());
             }
-            text(out, shape, json.getText());
-        } else if (shape instanceof Shape.EnumOf names) {
-            expect(JsonToken.VALUE_STRING, "one of " + names.constants());
-            text(out, shape, json.getText());
-        } else if (shape instanceof Shape.OptionalOf optional) {
-            value(optional.value());
-        } else if (shape instanceof Shape.ListOf list) {
-            array(list.element());
-        } else if (shape instanceof Shape.SetOf set) {
-            array(set.element());
-        } else if (shape instanceof Shape.MapOf map) {
-            entries(map);
-        } else if (shape instanceof Shape.RecordOf record) {
-            out.begin();
-            withoutTrailingZeros(record, fields(record)).forEach(out::raw);
-            out.end();
-        } else if (shape instanceof Shape.OneOf oneOf) {
-            oneOf(oneOf);
-        } else {
-            throw new AssertionError("unhandled: " + shape);
+            case Shape.EnumOf names -> {
+                expect(JsonToken.VALUE_STRING, "one of " + names.constants());
+                text(out, shape, json.getText());
+            }
+            case Shape.OptionalOf optional -> value(optional.value());
+            case Shape.ListOf list -> array(list.element());
+            case Shape.SetOf set -> array(set.element());
+            case Shape.MapOf map -> entries(map);
+            case Shape.RecordOf record -> {
+                out.begin();
+                withoutTrailingZeros(record, fields(record)).forEach(out::raw);
+                out.end();
+            }
+            case Shape.OneOf oneOf -> oneOf(oneOf);
         }
     }
 

@@ -47,27 +47,21 @@ public record TableSummary(String name, List<String> key, List<Field> fields, Li
     }
 
     private static String type(Shape shape) {
-        if (shape instanceof Shape.Scalar scalar) {
-            return scalar.name().toLowerCase(Locale.ROOT);
-        } else if (shape instanceof Shape.EnumOf names) {
-            return String.join("|", names.constants());
-        } else if (shape instanceof Shape.OptionalOf optional) {
-            return "optional<" + type(optional.value()) + ">";
-        } else if (shape instanceof Shape.ListOf list) {
-            return "list<" + type(list.element()) + ">";
-        } else if (shape instanceof Shape.SetOf set) {
-            return "set<" + type(set.element()) + ">";
-        } else if (shape instanceof Shape.MapOf map) {
-            return "map<" + type(map.key()) + ", " + type(map.value()) + ">";
-        } else if (shape instanceof Shape.RecordOf record) {
-            return record.fields().stream()
-                    .map(field -> field.name() + ": " + type(field.shape()))
-                    .collect(Collectors.joining(", ", "{", "}"));
-        } else if (shape instanceof Shape.OneOf oneOf) {
-            return oneOf.cases().stream()
-                    .map(each -> each.name() + type(each.shape()))
-                    .collect(Collectors.joining("|"));
-        }
-        throw new AssertionError("unhandled: " + shape);
+        return switch (shape) {
+            case Shape.Scalar scalar -> scalar.name().toLowerCase(Locale.ROOT);
+            case Shape.EnumOf names -> String.join("|", names.constants());
+            case Shape.OptionalOf optional -> "optional<" + type(optional.value()) + ">";
+            case Shape.ListOf list -> "list<" + type(list.element()) + ">";
+            case Shape.SetOf set -> "set<" + type(set.element()) + ">";
+            case Shape.MapOf map -> "map<" + type(map.key()) + ", " + type(map.value()) + ">";
+            case Shape.RecordOf record ->
+                record.fields().stream()
+                        .map(field -> field.name() + ": " + type(field.shape()))
+                        .collect(Collectors.joining(", ", "{", "}"));
+            case Shape.OneOf oneOf ->
+                oneOf.cases().stream()
+                        .map(each -> each.name() + type(each.shape()))
+                        .collect(Collectors.joining("|"));
+        };
     }
 }

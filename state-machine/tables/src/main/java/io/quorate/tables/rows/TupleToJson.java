@@ -113,27 +113,23 @@ final class TupleToJson {
     }
 
     private void value(Shape shape, TupleReader in) throws IOException {
-        if (shape instanceof Scalar scalar) {
-            scalar(scalar, ScalarText.read(in, scalar));
-        } else if (shape instanceof Shape.EnumOf) {
-            json.writeString(in.string());
-        } else if (shape instanceof Shape.OptionalOf optional) {
-            if (in.nil()) {
-                json.writeNull();
-            } else {
-                value(optional.value(), in);
+        switch (shape) {
+            case Scalar scalar -> scalar(scalar, ScalarText.read(in, scalar));
+            case Shape.EnumOf _ -> json.writeString(in.string());
+            case Shape.OptionalOf optional -> {
+                if (in.nil()) {
+                    json.writeNull();
+                } else {
+                    value(optional.value(), in);
+                }
             }
-        } else if (shape instanceof Shape.ListOf list) {
-            array(list.element(), in);
-        } else if (shape instanceof Shape.SetOf set) {
-            array(set.element(), in);
-        } else if (shape instanceof Shape.MapOf map) {
-            entries(map, in);
-        } else if (shape instanceof Shape.RecordOf || shape instanceof Shape.OneOf) {
-            in.begin();
-            flat(shape, in);
-        } else {
-            throw new AssertionError("unhandled: " + shape);
+            case Shape.ListOf list -> array(list.element(), in);
+            case Shape.SetOf set -> array(set.element(), in);
+            case Shape.MapOf map -> entries(map, in);
+            case Shape.RecordOf _, Shape.OneOf _ -> {
+                in.begin();
+                flat(shape, in);
+            }
         }
     }
 

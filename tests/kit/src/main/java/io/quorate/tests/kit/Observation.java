@@ -171,14 +171,18 @@ record Observation(
     }
 
     private static void writeOutcome(Encoder out, AppendOutcome outcome) {
-        if (outcome instanceof AppendOutcome.Committed committed) {
-            out.flag(true).u64(committed.lsn().value());
-            out.flag(committed.result().refused()).bytes32(committed.result().value());
-        } else if (outcome instanceof AppendOutcome.Rejected rejected) {
-            out.flag(false).i32(rejected.reason().code()).bytes32(Bytes.utf8(rejected.message()));
-            out.optional(rejected.owner(), (to, owner) -> to.text(owner.value()));
-        } else {
-            throw new AssertionError("unhandled: " + outcome);
+        switch (outcome) {
+            case AppendOutcome.Committed committed -> {
+                out.flag(true).u64(committed.lsn().value());
+                out.flag(committed.result().refused())
+                        .bytes32(committed.result().value());
+            }
+            case AppendOutcome.Rejected rejected -> {
+                out.flag(false).i32(rejected.reason().code()).bytes32(Bytes.utf8(rejected.message()));
+                out.optional(rejected.owner(), (to, owner) -> to.text(owner.value()));
+            }
+            case AppendOutcome.Indeterminate _, AppendOutcome.LeaderDurable _ ->
+                throw new AssertionError("not an applied entry's outcome: " + outcome);
         }
     }
 

@@ -61,32 +61,38 @@ final class Script implements Procedure<HandOverReport> {
     /** Returns the first work if it is a step, and otherwise replaces it with what it stands for. */
     private Optional<NextStep<HandOverReport>> advance(long now) {
         Work work = remaining.pop();
-        if (work instanceof Work.Change change) {
-            remaining.push(change);
-            return Optional.of(new NextStep.Act<>(change.progress(), () -> make(change)));
-        } else if (work instanceof Work.Yield given) {
-            if (given.isOutcome()) {
-                remaining.push(given);
+        switch (work) {
+            case Work.Change change -> {
+                remaining.push(change);
+                return Optional.of(new NextStep.Act<>(change.progress(), () -> make(change)));
             }
-            return Optional.of(given.step());
-        } else if (work instanceof Work.Timed timed) {
-            if (hasRead) {
-                remaining.push(timed);
-                return Optional.of(new NextStep.Wait<>("", 0));
+            case Work.Yield given -> {
+                if (given.isOutcome()) {
+                    remaining.push(given);
+                }
+                return Optional.of(given.step());
             }
-            remaining.push(timed.decision().apply(now));
-        } else if (work instanceof Work.Read read) {
-            hasRead = true;
-            remaining.push(read.decision().get());
-        } else if (work instanceof Work.All all) {
-            for (int i = all.parts().size() - 1; i >= 0; i--) {
-                remaining.push(all.parts().get(i));
+            case Work.Timed timed -> {
+                if (hasRead) {
+                    remaining.push(timed);
+                    return Optional.of(new NextStep.Wait<>("", 0));
+                }
+                remaining.push(timed.decision().apply(now));
             }
-        } else if (work instanceof Work.Attempt attempt) {
-            remaining.push(attempt.recovery());
-            remaining.push(attempt.body());
-        } else if (!(work instanceof Work.Recovery)) {
-            throw new AssertionError("unhandled: " + work);
+            case Work.Read read -> {
+                hasRead = true;
+                remaining.push(read.decision().get());
+            }
+            case Work.All all -> {
+                for (int i = all.parts().size() - 1; i >= 0; i--) {
+                    remaining.push(all.parts().get(i));
+                }
+            }
+            case Work.Attempt attempt -> {
+                remaining.push(attempt.recovery());
+                remaining.push(attempt.body());
+            }
+            case Work.Recovery _ -> {}
         }
         return Optional.empty();
     }

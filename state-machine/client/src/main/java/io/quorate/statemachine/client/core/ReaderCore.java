@@ -159,16 +159,15 @@ final class ReaderCore {
             if (query.isDone()) {
                 continue;
             }
-            if (answer instanceof ReadAnswer.Found) {
-                if (search.isMultiMaster() && isLeader(event.address())) {
-                    search.confirmed();
+            switch (answer) {
+                case ReadAnswer.Found _ -> {
+                    if (search.isMultiMaster() && isLeader(event.address())) {
+                        search.confirmed();
+                    }
+                    pause.succeeded();
+                    end(query, answer);
                 }
-                pause.succeeded();
-                end(query, answer);
-            } else if (answer instanceof ReadAnswer.Refused refused) {
-                anyFailed |= refused(query, refused, event, now);
-            } else {
-                throw new AssertionError("unhandled: " + answer);
+                case ReadAnswer.Refused refused -> anyFailed |= refused(query, refused, event, now);
             }
         }
         if (anyFailed) {

@@ -98,34 +98,26 @@ public final class ShardCore {
     }
 
     private void handle(long now, ShardEvent event, List<ShardAction> actions) {
-        if (event instanceof Submitted submitted) {
-            writer.submit(submitted.appends(), now);
-        } else if (event instanceof Ready ready) {
-            take(ready, now, actions);
-        } else if (event instanceof AppendsAnswered answered) {
-            writer.answered(answered, now);
-        } else if (event instanceof Asked asked) {
-            reader.ask(asked.queries(), now);
-        } else if (event instanceof QueriesAnswered answered) {
-            reader.answered(answered, now);
-        } else if (event instanceof Tick) {
-            tick(now);
-        } else if (event instanceof Located located) {
-            located(located, now);
-        } else if (event instanceof LocateRefused refused) {
-            search.refused(refused.address(), refused.refusal());
-            tick(now);
-        } else if (event instanceof Lost lost) {
-            connecting.remove(lost.address());
-            search.lost(lost.address(), lost.cause(), now);
-            writer.lost(lost.address(), lost.appends(), now);
-            reader.lost(lost.address(), lost.queries(), now);
-        } else if (event instanceof Measured measured) {
-            reader.measured(measured.roundTripNanos());
-        } else if (event instanceof Closed) {
-            close(now, actions);
-        } else {
-            throw new AssertionError("unhandled: " + event);
+        switch (event) {
+            case Submitted submitted -> writer.submit(submitted.appends(), now);
+            case Ready ready -> take(ready, now, actions);
+            case AppendsAnswered answered -> writer.answered(answered, now);
+            case Asked asked -> reader.ask(asked.queries(), now);
+            case QueriesAnswered answered -> reader.answered(answered, now);
+            case Tick _ -> tick(now);
+            case Located located -> located(located, now);
+            case LocateRefused refused -> {
+                search.refused(refused.address(), refused.refusal());
+                tick(now);
+            }
+            case Lost lost -> {
+                connecting.remove(lost.address());
+                search.lost(lost.address(), lost.cause(), now);
+                writer.lost(lost.address(), lost.appends(), now);
+                reader.lost(lost.address(), lost.queries(), now);
+            }
+            case Measured measured -> reader.measured(measured.roundTripNanos());
+            case Closed _ -> close(now, actions);
         }
     }
 

@@ -145,29 +145,31 @@ final class WriterCore {
             Append append = event.appends().get(i);
             AppendOutcome outcome = event.outcomes().get(i);
             append.attemptAnswered(event.address());
-            if (outcome instanceof Committed || outcome instanceof LeaderDurable) {
-                confirmed = true;
-                if (fromLeader) {
-                    order.accepted(append);
+            switch (outcome) {
+                case Committed _, LeaderDurable _ -> {
+                    confirmed = true;
+                    if (fromLeader) {
+                        order.accepted(append);
+                    }
+                    succeeded(append, outcome, now);
                 }
-                succeeded(append, outcome, now);
-            } else if (outcome instanceof Indeterminate unknown && unknown.forgotten()) {
-                if (!append.isDone()) {
-                    end(append, outcome);
+                case Indeterminate unknown
+                when unknown.forgotten() -> {
+                    if (!append.isDone()) {
+                        end(append, outcome);
+                    }
                 }
-            } else if (outcome instanceof Indeterminate) {
-                append.becomesUncertain();
-                search.doubt(now);
-                pause.begin(now);
-                if (append.isRepeatable()) {
-                    settle(append);
-                } else if (!append.isDone()) {
-                    end(append, outcome);
+                case Indeterminate _ -> {
+                    append.becomesUncertain();
+                    search.doubt(now);
+                    pause.begin(now);
+                    if (append.isRepeatable()) {
+                        settle(append);
+                    } else if (!append.isDone()) {
+                        end(append, outcome);
+                    }
                 }
-            } else if (outcome instanceof Rejected rejected) {
-                rejected(append, rejected, event, now);
-            } else {
-                throw new AssertionError("unhandled: " + outcome);
+                case Rejected rejected -> rejected(append, rejected, event, now);
             }
         }
         if (confirmed && (fromLeader || !search.isMultiMaster())) {

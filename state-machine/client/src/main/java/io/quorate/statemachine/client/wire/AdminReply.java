@@ -33,12 +33,9 @@ public sealed interface AdminReply {
     /** Frame: u8 0, u32 length, JSON; or u8 1, text error, text message. */
     default WireMessage encode() {
         Encoder out = Envelope.begin(Envelope.ADMIN_REPLY, 256);
-        if (this instanceof Done done) {
-            out.u8(0).bytes32(done.json());
-        } else if (this instanceof Failed failed) {
-            out.u8(1).text16(failed.error()).text16(failed.message());
-        } else {
-            throw new AssertionError("unhandled: " + this);
+        switch (this) {
+            case Done done -> out.u8(0).bytes32(done.json());
+            case Failed failed -> out.u8(1).text16(failed.error()).text16(failed.message());
         }
         return Envelope.end(out, 1, List.of());
     }

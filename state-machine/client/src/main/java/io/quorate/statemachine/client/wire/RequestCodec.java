@@ -77,19 +77,16 @@ public final class RequestCodec {
     }
 
     private static void encode(ClientRequest request, Encoder out, List<Bytes> records) {
-        if (request instanceof AppendGroup group) {
-            encodeAppends(group, out, records);
-        } else if (request instanceof QueryGroup group) {
-            encodeQueries(group, out);
-        } else if (request instanceof Hello hello) {
-            out.u8(HELLO).u16(hello.protocol());
-            out.uuid(hello.cluster().map(ClusterId::value).orElse(NIL));
-        } else if (request instanceof Locate locate) {
-            out.u8(LOCATE).u64(locate.id()).text16(locate.shard().value());
-        } else if (request instanceof Ping ping) {
-            out.u8(PING).u64(ping.id());
-        } else {
-            throw new AssertionError("unhandled: " + request);
+        switch (request) {
+            case AppendGroup group -> encodeAppends(group, out, records);
+            case QueryGroup group -> encodeQueries(group, out);
+            case Hello hello -> {
+                out.u8(HELLO).u16(hello.protocol());
+                out.uuid(hello.cluster().map(ClusterId::value).orElse(NIL));
+            }
+            case Locate locate ->
+                out.u8(LOCATE).u64(locate.id()).text16(locate.shard().value());
+            case Ping ping -> out.u8(PING).u64(ping.id());
         }
     }
 
@@ -119,32 +116,23 @@ public final class RequestCodec {
     }
 
     private static void encodeConcern(WriteConcern concern, Encoder out) {
-        if (concern instanceof WriteConcern.Majority) {
-            out.u8(MAJORITY).i32(0);
-        } else if (concern instanceof WriteConcern.One) {
-            out.u8(ONE).i32(0);
-        } else if (concern instanceof WriteConcern.All) {
-            out.u8(ALL).i32(0);
-        } else if (concern instanceof WriteConcern.Quorum quorum) {
-            out.u8(QUORUM).i32(quorum.n());
-        } else {
-            throw new AssertionError("unhandled: " + concern);
+        switch (concern) {
+            case WriteConcern.Majority _ -> out.u8(MAJORITY).i32(0);
+            case WriteConcern.One _ -> out.u8(ONE).i32(0);
+            case WriteConcern.All _ -> out.u8(ALL).i32(0);
+            case WriteConcern.Quorum quorum -> out.u8(QUORUM).i32(quorum.n());
         }
     }
 
     private static void encodeConsistency(ReadConsistency consistency, Encoder out) {
-        if (consistency instanceof ReadConsistency.Linearizable) {
-            out.u8(LINEARIZABLE).u64(0);
-        } else if (consistency instanceof ReadConsistency.BoundedStaleness bounded) {
-            out.u8(BOUNDED).u64(bounded.bound().toNanos());
-        } else if (consistency instanceof ReadConsistency.Session session) {
-            out.u8(SESSION).u64(session.atLeast().value());
-        } else if (consistency instanceof ReadConsistency.Eventual) {
-            out.u8(EVENTUAL).u64(0);
-        } else if (consistency instanceof ReadConsistency.After after) {
-            out.u8(AFTER).u64(after.revision());
-        } else {
-            throw new AssertionError("unhandled: " + consistency);
+        switch (consistency) {
+            case ReadConsistency.Linearizable _ -> out.u8(LINEARIZABLE).u64(0);
+            case ReadConsistency.BoundedStaleness bounded ->
+                out.u8(BOUNDED).u64(bounded.bound().toNanos());
+            case ReadConsistency.Session session ->
+                out.u8(SESSION).u64(session.atLeast().value());
+            case ReadConsistency.Eventual _ -> out.u8(EVENTUAL).u64(0);
+            case ReadConsistency.After after -> out.u8(AFTER).u64(after.revision());
         }
     }
 

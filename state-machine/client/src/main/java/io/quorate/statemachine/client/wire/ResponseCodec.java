@@ -84,40 +84,44 @@ public final class ResponseCodec {
         if (response.revisionOffset() != 0) {
             out.u8(REVISION).u64(response.revisionOffset());
         }
-        if (response instanceof CommittedRun run) {
-            out.u8(COMMITTED)
-                    .u64(run.firstId())
-                    .i32(run.count())
-                    .u64(run.firstLsn().value());
-            encodeResult(run.result(), out);
-        } else if (response instanceof ResultRun run) {
-            out.u8(RESULTS).u64(run.firstId()).u64(run.applied().value());
-            out.i32(run.values().size());
-            run.values().forEach(out::bytes32);
-        } else if (response instanceof DurableRun run) {
-            out.u8(DURABLE).u64(run.firstId()).i32(run.count()).u64(run.epoch()).u64(run.index());
-        } else if (response instanceof RejectedRun run) {
-            encodeRejected(run, out);
-        } else if (response instanceof IndeterminateRun run) {
-            out.u8(run.forgotten() ? FORGOTTEN : INDETERMINATE)
-                    .u64(run.firstId())
-                    .i32(run.count())
-                    .text16(run.message());
-        } else if (response instanceof CommittedShort shortOf) {
-            out.u8(SHORT).u64(shortOf.id()).u64(shortOf.lsn().value());
-            encodeResult(shortOf.result(), out);
-            out.u16(shortOf.missing().size());
-            shortOf.missing().forEach(out::text16);
-        } else if (response instanceof Location location) {
-            encodeLocation(location, out);
-        } else if (response instanceof Pong pong) {
-            out.u8(PONG).u64(pong.id());
-        } else if (response instanceof Welcome welcome) {
-            out.u8(WELCOME).u16(welcome.protocol()).uuid(welcome.cluster().value());
-            out.text16(welcome.self().toString()).i32(welcome.maxRequests()).u64(welcome.maxBytes());
-            out.i32(welcome.maxMessageBytes());
-        } else {
-            throw new AssertionError("unhandled: " + response);
+        switch (response) {
+            case CommittedRun run -> {
+                out.u8(COMMITTED)
+                        .u64(run.firstId())
+                        .i32(run.count())
+                        .u64(run.firstLsn().value());
+                encodeResult(run.result(), out);
+            }
+            case ResultRun run -> {
+                out.u8(RESULTS).u64(run.firstId()).u64(run.applied().value());
+                out.i32(run.values().size());
+                run.values().forEach(out::bytes32);
+            }
+            case DurableRun run ->
+                out.u8(DURABLE)
+                        .u64(run.firstId())
+                        .i32(run.count())
+                        .u64(run.epoch())
+                        .u64(run.index());
+            case RejectedRun run -> encodeRejected(run, out);
+            case IndeterminateRun run ->
+                out.u8(run.forgotten() ? FORGOTTEN : INDETERMINATE)
+                        .u64(run.firstId())
+                        .i32(run.count())
+                        .text16(run.message());
+            case CommittedShort shortOf -> {
+                out.u8(SHORT).u64(shortOf.id()).u64(shortOf.lsn().value());
+                encodeResult(shortOf.result(), out);
+                out.u16(shortOf.missing().size());
+                shortOf.missing().forEach(out::text16);
+            }
+            case Location location -> encodeLocation(location, out);
+            case Pong pong -> out.u8(PONG).u64(pong.id());
+            case Welcome welcome -> {
+                out.u8(WELCOME).u16(welcome.protocol()).uuid(welcome.cluster().value());
+                out.text16(welcome.self().toString()).i32(welcome.maxRequests()).u64(welcome.maxBytes());
+                out.i32(welcome.maxMessageBytes());
+            }
         }
     }
 

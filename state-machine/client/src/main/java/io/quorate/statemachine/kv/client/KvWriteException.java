@@ -21,21 +21,19 @@ public final class KvWriteException extends RuntimeException {
     }
 
     private static String message(AppendOutcome outcome) {
-        if (outcome instanceof Rejected rejected) {
-            return rejected.message() + " [" + rejected.reason() + "]; it was not applied";
-        }
-        if (outcome instanceof Indeterminate indeterminate) {
-            return indeterminate.message() + "; it may have been applied or may still be";
-        }
-        if (outcome instanceof Committed refused) {
-            String reason = refused.result().value().utf8();
-            // Replicas cannot say more, because their answer must equal that of earlier builds.
-            return "refused: " + reason
-                    + (reason.matches("key-value command.* kind 4\\b.*")
-                            ? "; a time to live needs feature level 9, so upgrade all nodes and run 'quorate shards upgrade'"
-                            : "");
-        }
-        throw new AssertionError("no failure: " + outcome);
+        return switch (outcome) {
+            case Rejected rejected -> rejected.message() + " [" + rejected.reason() + "]; it was not applied";
+            case Indeterminate indeterminate -> indeterminate.message() + "; it may have been applied or may still be";
+            case Committed refused -> {
+                String reason = refused.result().value().utf8();
+                // Replicas cannot say more, because their answer must equal that of earlier builds.
+                yield "refused: " + reason
+                        + (reason.matches("key-value command.* kind 4\\b.*")
+                                ? "; a time to live needs feature level 9, so upgrade all nodes and run 'quorate shards upgrade'"
+                                : "");
+            }
+            case AppendOutcome.LeaderDurable _ -> throw new AssertionError("no failure: " + outcome);
+        };
     }
 
     /** How the append ended: rejected, indeterminate, or committed with a refusal. Null after serialization. */

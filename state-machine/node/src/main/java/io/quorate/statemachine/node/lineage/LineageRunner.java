@@ -95,28 +95,25 @@ final class LineageRunner {
     private CompletableFuture<Void> begin(UUID root, List<LineageAction> actions, List<Partner> calls) {
         List<CompletableFuture<Void>> work = new ArrayList<>();
         for (LineageAction action : actions) {
-            if (action instanceof LineageAction.Call call) {
-                calls.add(call.partner());
-            } else if (action instanceof LineageAction.Demote demote) {
-                work.add(change(demote.shard(), () -> demote(demote)));
-            } else if (action instanceof LineageAction.CatchUp catchUp) {
-                ShardDescriptor shard = catchUp.shard();
-                work.add(change(
-                        shard,
-                        () -> port.catchUp(shard)
-                                .thenCompose(done -> run(root, new LineageEvent.CaughtUp(shard.shard())))));
-            } else if (action instanceof LineageAction.StandDown standDown) {
-                work.add(standDown(root, standDown));
-            } else if (action instanceof LineageAction.RecordLosses due) {
-                recordLosses(root, due);
-            } else if (action instanceof LineageAction.WarnOfRefusal warning) {
-                log.warn(
-                        "[{}] cannot tell {} of promotions and removals, so it learns of them only by asking: {}",
-                        warning.partner().key().shard(),
-                        warning.partner().side(),
-                        warning.reason());
-            } else if (!(action instanceof LineageAction.RefuseNote)) { // The note's answer carries that out.
-                throw new AssertionError("unhandled: " + action);
+            switch (action) {
+                case LineageAction.Call call -> calls.add(call.partner());
+                case LineageAction.Demote demote -> work.add(change(demote.shard(), () -> demote(demote)));
+                case LineageAction.CatchUp catchUp -> {
+                    ShardDescriptor shard = catchUp.shard();
+                    work.add(change(
+                            shard,
+                            () -> port.catchUp(shard)
+                                    .thenCompose(done -> run(root, new LineageEvent.CaughtUp(shard.shard())))));
+                }
+                case LineageAction.StandDown standDown -> work.add(standDown(root, standDown));
+                case LineageAction.RecordLosses due -> recordLosses(root, due);
+                case LineageAction.WarnOfRefusal warning ->
+                    log.warn(
+                            "[{}] cannot tell {} of promotions and removals, so it learns of them only by asking: {}",
+                            warning.partner().key().shard(),
+                            warning.partner().side(),
+                            warning.reason());
+                case LineageAction.RefuseNote _ -> {} // The note's answer carries that out.
             }
         }
         return allOf(work);

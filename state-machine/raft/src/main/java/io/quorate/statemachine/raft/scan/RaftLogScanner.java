@@ -130,20 +130,18 @@ public final class RaftLogScanner {
     }
 
     private static void apply(Path groupDirectory, Repair repair) throws IOException {
-        if (repair instanceof Repair.CutTail cut) {
-            keepCopy(groupDirectory.resolve(CUT_DIRECTORY), cut);
-            DurableFiles.truncate(cut.file(), cut.offset());
-        } else if (repair instanceof Repair.RemoveEmptySegment || repair instanceof Repair.FinishPurge) {
-            DurableFiles.deleteTree(repair.file());
-        } else if (repair instanceof Repair.FinishRoll roll) {
-            DurableFiles.truncate(roll.file(), roll.length());
-            DurableFiles.move(roll.file(), roll.closed());
-        } else if (repair instanceof Repair.RestoreVote restore) {
-            DurableFiles.writeAtomically(restore.file(), encodeVote(restore.vote()));
-        } else if (repair instanceof Repair.RestoreConfiguration restore) {
-            DurableFiles.writeAtomically(restore.file(), restore.content());
-        } else {
-            throw new AssertionError("unhandled: " + repair);
+        switch (repair) {
+            case Repair.CutTail cut -> {
+                keepCopy(groupDirectory.resolve(CUT_DIRECTORY), cut);
+                DurableFiles.truncate(cut.file(), cut.offset());
+            }
+            case Repair.RemoveEmptySegment _, Repair.FinishPurge _ -> DurableFiles.deleteTree(repair.file());
+            case Repair.FinishRoll roll -> {
+                DurableFiles.truncate(roll.file(), roll.length());
+                DurableFiles.move(roll.file(), roll.closed());
+            }
+            case Repair.RestoreVote restore -> DurableFiles.writeAtomically(restore.file(), encodeVote(restore.vote()));
+            case Repair.RestoreConfiguration restore -> DurableFiles.writeAtomically(restore.file(), restore.content());
         }
     }
 

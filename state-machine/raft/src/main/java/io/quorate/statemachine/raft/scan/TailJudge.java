@@ -92,33 +92,35 @@ final class TailJudge {
 
     private static Verdict explain(ByteSource bytes, long offset, long contentEnd, Frame stop) throws IOException {
         String what = describe(stop);
-        if (stop instanceof Frame.CutShort) {
-            return new Verdict.Torn(contentEnd, what);
-        }
-        if (stop instanceof Frame.Zero) {
-            long sectorEnd = Math.min(bytes.size(), (offset / SECTOR_BYTES + 1) * SECTOR_BYTES);
-            return Zeros.until(bytes, offset, sectorEnd) == sectorEnd
-                    ? new Verdict.Torn(contentEnd, what + ", and so is the rest of the sector")
-                    : new Verdict.Damaged(DamageKind.BAD_LENGTH, what + ", and others in the same sector are not");
-        }
-        if (stop instanceof Frame.BadLength) {
-            long end = Math.min(bytes.size(), offset + FrameDecoder.MAX_LENGTH_BYTES);
-            return hasZeroSector(bytes, offset, end)
-                    ? new Verdict.Torn(contentEnd, what + ", and its last sector is zeros")
-                    : new Verdict.Damaged(DamageKind.BAD_LENGTH, what);
-        }
-        if (stop instanceof Frame.BadChecksum bad) {
-            if (bad.stored() == 0) {
-                return new Verdict.Torn(contentEnd, what + ": the end was not written");
+        switch (stop) {
+            case Frame.CutShort _ -> {
+                return new Verdict.Torn(contentEnd, what);
             }
-            return hasZeroSector(bytes, offset, offset + bad.length())
-                    ? new Verdict.Torn(contentEnd, what + ": a sector was not written")
-                    : new Verdict.Damaged(DamageKind.BAD_CHECKSUM, what + ", and every sector of it was written");
+            case Frame.Zero _ -> {
+                long sectorEnd = Math.min(bytes.size(), (offset / SECTOR_BYTES + 1) * SECTOR_BYTES);
+                return Zeros.until(bytes, offset, sectorEnd) == sectorEnd
+                        ? new Verdict.Torn(contentEnd, what + ", and so is the rest of the sector")
+                        : new Verdict.Damaged(DamageKind.BAD_LENGTH, what + ", and others in the same sector are not");
+            }
+            case Frame.BadLength _ -> {
+                long end = Math.min(bytes.size(), offset + FrameDecoder.MAX_LENGTH_BYTES);
+                return hasZeroSector(bytes, offset, end)
+                        ? new Verdict.Torn(contentEnd, what + ", and its last sector is zeros")
+                        : new Verdict.Damaged(DamageKind.BAD_LENGTH, what);
+            }
+            case Frame.BadChecksum bad -> {
+                if (bad.stored() == 0) {
+                    return new Verdict.Torn(contentEnd, what + ": the end was not written");
+                }
+                return hasZeroSector(bytes, offset, offset + bad.length())
+                        ? new Verdict.Torn(contentEnd, what + ": a sector was not written")
+                        : new Verdict.Damaged(DamageKind.BAD_CHECKSUM, what + ", and every sector of it was written");
+            }
+            case Frame.Unreadable _ -> {
+                return new Verdict.Damaged(DamageKind.UNREADABLE_ENTRY, what);
+            }
+            case Frame.End _, Frame.Entry _ -> throw new AssertionError("not a broken frame: " + stop);
         }
-        if (stop instanceof Frame.Unreadable) {
-            return new Verdict.Damaged(DamageKind.UNREADABLE_ENTRY, what);
-        }
-        throw new AssertionError("unhandled: " + stop);
     }
 
     /** Whether one of the sectors that the range touches holds nothing but zeros inside the range. */
@@ -167,34 +169,24 @@ final class TailJudge {
 
     /** The broken frame in words. */
     static String describe(Frame stop) {
-        if (stop instanceof Frame.CutShort cut) {
-            return cut.length() == 0
-                    ? "the file ends inside the length of an entry"
-                    : "the file ends inside an entry of " + cut.length() + " bytes";
-        }
-        if (stop instanceof Frame.Zero) {
-            return "the first byte of an entry is zero";
-        }
-        if (stop instanceof Frame.BadLength bad) {
-            return bad.detail();
-        }
-        if (stop instanceof Frame.BadChecksum bad) {
-            return String.format(
-                    Locale.ROOT,
-                    "an entry of %d bytes has the checksum %08x, its bytes have %08x",
-                    bad.length(),
-                    bad.stored(),
-                    bad.computed());
-        }
-        if (stop instanceof Frame.Unreadable bad) {
-            return "an entry of " + bad.length() + " bytes matches its checksum but is no log entry: " + bad.detail();
-        }
-        if (stop instanceof Frame.End) {
-            return "the file ends";
-        }
-        if (stop instanceof Frame.Entry entry) {
-            return "the intact entry " + entry.index();
-        }
-        throw new AssertionError("unhandled: " + stop);
+        return switch (stop) {
+            case Frame.CutShort cut ->
+                cut.length() == 0
+                        ? "the file ends inside the length of an entry"
+                        : "the file ends inside an entry of " + cut.length() + " bytes";
+            case Frame.Zero _ -> "the first byte of an entry is zero";
+            case Frame.BadLength bad -> bad.detail();
+            case Frame.BadChecksum bad ->
+                String.format(
+                        Locale.ROOT,
+                        "an entry of %d bytes has the checksum %08x, its bytes have %08x",
+                        bad.length(),
+                        bad.stored(),
+                        bad.computed());
+            case Frame.Unreadable bad ->
+                "an entry of " + bad.length() + " bytes matches its checksum but is no log entry: " + bad.detail();
+            case Frame.End _ -> "the file ends";
+            case Frame.Entry entry -> "the intact entry " + entry.index();
+        };
     }
 }

@@ -142,31 +142,32 @@ public final class ShardReads {
         if (state.isWitness()) {
             throw StateReader.unavailable(WitnessStore.NO_DATA);
         }
-        if (consistency instanceof ReadConsistency.Eventual) {
-            return CompletableFuture.completedFuture(null);
-        }
-        if (consistency instanceof ReadConsistency.Session session) {
-            long number = session.atLeast().value(); // A caller may pass the version of a key.
-            return Numbering.isRenumbered(number)
-                    ? after(number, deadlineNanos)
-                    : applied(session.atLeast(), deadlineNanos);
-        }
-        if (consistency instanceof ReadConsistency.After after) {
-            return after(after.revision(), deadlineNanos);
-        }
-        if (consistency instanceof ReadConsistency.BoundedStaleness bounded) {
-            if (state.facts().standing().standby()) {
-                return asStandby(bounded);
+        switch (consistency) {
+            case ReadConsistency.Eventual _ -> {
+                return CompletableFuture.completedFuture(null);
             }
-            long fresh = freshAsOfNanos.get();
-            boolean within = fresh != NEVER
-                    && System.nanoTime() - fresh <= bounded.bound().toNanos();
-            return within ? CompletableFuture.completedFuture(null) : linearizable(deadlineNanos);
+            case ReadConsistency.Session session -> {
+                long number = session.atLeast().value(); // A caller may pass the version of a key.
+                return Numbering.isRenumbered(number)
+                        ? after(number, deadlineNanos)
+                        : applied(session.atLeast(), deadlineNanos);
+            }
+            case ReadConsistency.After after -> {
+                return after(after.revision(), deadlineNanos);
+            }
+            case ReadConsistency.BoundedStaleness bounded -> {
+                if (state.facts().standing().standby()) {
+                    return asStandby(bounded);
+                }
+                long fresh = freshAsOfNanos.get();
+                boolean within = fresh != NEVER
+                        && System.nanoTime() - fresh <= bounded.bound().toNanos();
+                return within ? CompletableFuture.completedFuture(null) : linearizable(deadlineNanos);
+            }
+            case ReadConsistency.Linearizable _ -> {
+                return linearizable(deadlineNanos);
+            }
         }
-        if (consistency instanceof ReadConsistency.Linearizable) {
-            return linearizable(deadlineNanos);
-        }
-        throw new AssertionError("unhandled: " + consistency);
     }
 
     private CompletableFuture<Void> applied(Lsn lsn, long deadlineNanos) {

@@ -35,24 +35,19 @@ public record LineageStep(LineageState state, List<LineageAction> actions) {
     /** Takes one step. It reads the node's replicas after the state, so a slot is seen no later than its link. */
     public static LineageStep of(LineageState state, LineageEvent event, SiteView site, Moment now) {
         LocalLog log = new LocalLog(state, site);
-        if (event instanceof Tick tick) {
-            return tick(log, tick, now);
-        } else if (event instanceof LineageEvent.OfReplica ofReplica) {
-            return new LineageStep(new ReplicaEvents(state, site, now).apply(ofReplica));
-        } else if (event instanceof LineageEvent.Announce announce) {
-            return new LineageStep(state, calls(log.partnersOf(announce.shard())));
-        } else if (event instanceof LineageEvent.NoteArrived arrived) {
-            return note(log, arrived.shard(), arrived.note(), now);
-        } else if (event instanceof LineageEvent.CallEnded ended) {
-            return callEnded(log, ended, now);
-        } else if (event instanceof LineageEvent.CaughtUp caughtUp) {
-            return log.led(caughtUp.shard())
-                    .map(replica -> caughtUp(state, replica))
-                    .orElse(new LineageStep(state));
-        } else if (event instanceof LineageEvent.Addition addition) {
-            return new LineageStep(add(log, addition, now));
-        }
-        throw new AssertionError("unhandled: " + event);
+        return switch (event) {
+            case Tick tick -> tick(log, tick, now);
+            case LineageEvent.OfReplica ofReplica ->
+                new LineageStep(new ReplicaEvents(state, site, now).apply(ofReplica));
+            case LineageEvent.Announce announce -> new LineageStep(state, calls(log.partnersOf(announce.shard())));
+            case LineageEvent.NoteArrived arrived -> note(log, arrived.shard(), arrived.note(), now);
+            case LineageEvent.CallEnded ended -> callEnded(log, ended, now);
+            case LineageEvent.CaughtUp caughtUp ->
+                log.led(caughtUp.shard())
+                        .map(replica -> caughtUp(state, replica))
+                        .orElse(new LineageStep(state));
+            case LineageEvent.Addition addition -> new LineageStep(add(log, addition, now));
+        };
     }
 
     private static LineageStep tick(LocalLog log, Tick tick, Moment now) {
@@ -81,48 +76,60 @@ public record LineageStep(LineageState state, List<LineageAction> actions) {
     private static LineageState add(LocalLog log, LineageEvent.Addition event, Moment now) {
         LineageState state = log.state();
         long nowMillis = now.wallMillis();
-        if (event instanceof LineageEvent.Introduced it) {
-            return state.with(it.shard(), it.family());
-        } else if (event instanceof LineageEvent.StoodDown it) {
-            return log.replica(it.shard())
-                            .filter(replica -> replica.member().standby())
-                            .isPresent()
-                    ? state.with(it.shard(), Family.EMPTY.with(it.confirmation()))
-                    : state;
-        } else if (event instanceof LineageEvent.Reported it) {
-            return state.with(
-                    it.shard(), state.family(it.shard()).declare(log.sideOf(it.shard()), it.fact(), nowMillis));
-        } else if (event instanceof LineageEvent.LossesListed it) {
-            return changeEach(log, (side, family) -> {
-                List<String> own = it.messages().getOrDefault(side.shard(), List.of());
-                return family.declare(
-                        side, new Fact.OpenLosses(own.size(), own.isEmpty() ? "" : own.get(0)), nowMillis);
-            });
-        } else if (event instanceof LineageEvent.ScheduleSet it) {
-            return changeEach(
-                    log, (side, family) -> new ScheduleInheritance(side, family).declaring(it.schedule(), nowMillis));
-        } else if (event instanceof LineageEvent.Adopted it) {
-            Family joined = new Recorder(log.site(), now)
-                    .withSite(state.family(it.shard()).merge(it.family()), it.shard());
-            return state.with(
-                    it.shard(),
-                    PrimaryFacts.withRestore(
-                            joined, log.sideOf(it.shard()), new Side(it.origin(), it.shard()), it.role(), nowMillis));
-        } else if (event instanceof LineageEvent.Separated it) {
-            SiteView site = log.site();
-            long generation = Math.max(
-                    site.removedUpTo(it.shard()) + 1,
-                    site.generationOf(it.shard()).orElse(1));
-            return state.with(
-                    it.shard(),
-                    PrimaryFacts.withRestoredCopy(
-                            state.family(it.shard()),
-                            log.sideOf(it.shard()),
-                            generation,
-                            site.addresses().get(0),
-                            nowMillis));
+        switch (event) {
+            case LineageEvent.Introduced it -> {
+                return state.with(it.shard(), it.family());
+            }
+            case LineageEvent.StoodDown it -> {
+                return log.replica(it.shard())
+                                .filter(replica -> replica.member().standby())
+                                .isPresent()
+                        ? state.with(it.shard(), Family.EMPTY.with(it.confirmation()))
+                        : state;
+            }
+            case LineageEvent.Reported it -> {
+                return state.with(
+                        it.shard(), state.family(it.shard()).declare(log.sideOf(it.shard()), it.fact(), nowMillis));
+            }
+            case LineageEvent.LossesListed it -> {
+                return changeEach(log, (side, family) -> {
+                    List<String> own = it.messages().getOrDefault(side.shard(), List.of());
+                    return family.declare(
+                            side, new Fact.OpenLosses(own.size(), own.isEmpty() ? "" : own.get(0)), nowMillis);
+                });
+            }
+            case LineageEvent.ScheduleSet it -> {
+                return changeEach(
+                        log,
+                        (side, family) -> new ScheduleInheritance(side, family).declaring(it.schedule(), nowMillis));
+            }
+            case LineageEvent.Adopted it -> {
+                Family joined = new Recorder(log.site(), now)
+                        .withSite(state.family(it.shard()).merge(it.family()), it.shard());
+                return state.with(
+                        it.shard(),
+                        PrimaryFacts.withRestore(
+                                joined,
+                                log.sideOf(it.shard()),
+                                new Side(it.origin(), it.shard()),
+                                it.role(),
+                                nowMillis));
+            }
+            case LineageEvent.Separated it -> {
+                SiteView site = log.site();
+                long generation = Math.max(
+                        site.removedUpTo(it.shard()) + 1,
+                        site.generationOf(it.shard()).orElse(1));
+                return state.with(
+                        it.shard(),
+                        PrimaryFacts.withRestoredCopy(
+                                state.family(it.shard()),
+                                log.sideOf(it.shard()),
+                                generation,
+                                site.addresses().get(0),
+                                nowMillis));
+            }
         }
-        throw new AssertionError("unhandled: " + event);
     }
 
     private static LineageState changeEach(LocalLog log, BiFunction<Side, Family, Family> change) {

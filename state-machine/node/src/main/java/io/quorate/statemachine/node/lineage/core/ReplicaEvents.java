@@ -16,34 +16,31 @@ record ReplicaEvents(LineageState state, SiteView site, Moment now) {
         FamilyMember member = replica.member();
         Recorder recorder = new Recorder(site, now);
         long nowMillis = now.wallMillis();
-        if (event instanceof LineageEvent.Promoted promoted) {
-            return new ReplicaEvents(
-                            recorder.withCopiesBeside(state, member.side().shard()), site, now)
-                    .promoted(replica, promoted.itself());
-        } else if (event instanceof LineageEvent.GivenUp givenUp) {
-            return givenUp(member, givenUp.name());
-        } else if (event instanceof LineageEvent.Seen) {
-            return change(member, family -> recorder.recorded(family, replica));
-        } else if (event instanceof LineageEvent.SlotDropped dropped) {
-            return change(
-                    member,
-                    family -> member.detach(
-                            recorder.withLocalStandbys(recorder.recorded(family, replica), replica, true),
-                            dropped.slot()));
-        } else if (event instanceof LineageEvent.ReplacedLocally replaced) {
-            return change(
-                    member,
-                    family -> new Endings(family).withReplacement(member.side(), replaced.successor(), nowMillis));
-        } else if (event instanceof LineageEvent.Held) {
-            return change(
-                    member,
-                    family -> recorder.withSite(
-                            member.withPresence(family, true, nowMillis),
-                            member.side().shard()));
-        } else if (event instanceof LineageEvent.ArbiterRemoved) {
-            return change(member, family -> new ArbiterLoss(member, family).removed(nowMillis));
-        }
-        throw new AssertionError("unhandled: " + event);
+        return switch (event) {
+            case LineageEvent.Promoted promoted ->
+                new ReplicaEvents(recorder.withCopiesBeside(state, member.side().shard()), site, now)
+                        .promoted(replica, promoted.itself());
+            case LineageEvent.GivenUp givenUp -> givenUp(member, givenUp.name());
+            case LineageEvent.Seen _ -> change(member, family -> recorder.recorded(family, replica));
+            case LineageEvent.SlotDropped dropped ->
+                change(
+                        member,
+                        family -> member.detach(
+                                recorder.withLocalStandbys(recorder.recorded(family, replica), replica, true),
+                                dropped.slot()));
+            case LineageEvent.ReplacedLocally replaced ->
+                change(
+                        member,
+                        family -> new Endings(family).withReplacement(member.side(), replaced.successor(), nowMillis));
+            case LineageEvent.Held _ ->
+                change(
+                        member,
+                        family -> recorder.withSite(
+                                member.withPresence(family, true, nowMillis),
+                                member.side().shard()));
+            case LineageEvent.ArbiterRemoved _ ->
+                change(member, family -> new ArbiterLoss(member, family).removed(nowMillis));
+        };
     }
 
     /**
