@@ -66,7 +66,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <jackson.version>2.23.1</jackson.version>
-    <openapi-generator.version>7.29.0</openapi-generator.version>
+    <openapi-generator.version>7.27.0</openapi-generator.version>
     <jakarta-annotation.version>3.0.0</jakarta-annotation.version>
     <picocli.version>4.7.7</picocli.version>
     <metrics.version>4.2.40</metrics.version>
