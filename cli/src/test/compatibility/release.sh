@@ -29,6 +29,8 @@ else
         rm -rf "$tree"
         mkdir -p "$tree"
         git -C "$root" archive "$1" | tar -x -C "$tree"
+        # Today's compiler has warnings that the release's did not.
+        sed -i '/<arg>-Werror<\/arg>/d' "$tree/pom.xml"
         # shellcheck disable=SC2086 # QUORATE_MVN may hold options
         ${QUORATE_MVN:-mvn} -B -q -f "$tree/pom.xml" -pl "$(module)" -am -Dmaven.test.skip=true -Dspotless.check.skip=true \
             -Ddist.skip package >&2
