@@ -20,7 +20,8 @@ import java.util.concurrent.ThreadLocalRandom;
 final class TutorialTerminal implements AutoCloseable {
     private static final String QUORATE = """
             case "$*" in node*|dev*|*--timeout*) ;; *) set -- "$@" --timeout 2m ;; esac
-            exec java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m %s "$@"
+            exec java --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \\
+              -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m %s "$@"
             """.formatted(Main.class.getName());
     private static final String MAVEN = """
             javac -J-XX:TieredStopAtLevel=1 -proc:none -d target/classes src/main/java/com/example/locks/*.java &&

@@ -34,8 +34,7 @@ class TutorialTest {
         assertThat(Files.readString(EXAMPLE.resolve("pom.xml")).replaceFirst(".*<artifactId>jqwik<.*\n", ""))
                 .isEqualToIgnoringNewLines(PAGE.blocks("xml").get(0));
         assertThat(EXAMPLE.resolve(LOCKS)).hasContent(addAbove("            .build();", added.get(1), locks));
-        assertThat(EXAMPLE.resolve(CLIENT))
-                .hasContent(addAbove("                    default ->", added.get(2), first.get(1)));
+        assertThat(EXAMPLE.resolve(CLIENT)).hasContent(addAbove("            default ->", added.get(2), first.get(1)));
         assertThat(EXAMPLE.resolve("src/test/java/com/example/locks/LocksTest.java"))
                 .hasContent(PAGE.blocks(TEST, "java").get(0));
     }
