@@ -224,7 +224,7 @@ final class NodesLedByFirst implements AutoCloseable {
                 .map(frame -> frame.getClassName() + "." + frame.getMethodName())
                 .toList();
         return !frames.isEmpty()
-                && (frames.get(0).endsWith(".park") || frames.get(0).endsWith(".wait"))
+                && (frames.get(0).endsWith(".park") || frames.get(0).endsWith(".wait0"))
                 && IntStream.range(0, frames.size())
                         .filter(i -> frames.get(i).equals(method))
                         .anyMatch(i ->
