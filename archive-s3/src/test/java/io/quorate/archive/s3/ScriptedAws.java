@@ -80,7 +80,12 @@ final class ScriptedAws implements AutoCloseable {
     private void serve() {
         while (!server.isClosed()) {
             try {
-                Exchange exchange = read(server.accept());
+                Socket socket = server.accept();
+                if (server.isClosed()) { // A call of accept that was in progress can outlast the close.
+                    socket.close();
+                    return;
+                }
+                Exchange exchange = read(socket);
                 exchanges.add(exchange);
                 script.handle(exchange);
             } catch (IOException e) {
