@@ -56,7 +56,7 @@ class ClusterCommandsTest {
         cluster.awaitHealthy();
         JsonNode status = json(ExitCode.OK, "status");
         assertThat(status.path("healthy").asBoolean()).isTrue();
-        assertThat(status.path("nodes")).hasSize(3);
+        assertThat(status.path("nodes")).hasSameSizeAs(cluster.running().keySet());
         assertThat(run("status").out()).contains("n1", "n2", "n3", "orders", "leader", "follower");
     }
 
