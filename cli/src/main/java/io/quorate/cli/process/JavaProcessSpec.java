@@ -32,16 +32,13 @@ public record JavaProcessSpec(
     private static final String ARCHIVE = "-XX:SharedArchiveFile=";
     private static final String AOT_CACHE = "-XX:AOTCache=";
 
-    /** An AOT cache fits only a JVM with the same access options. The user's log options are left out: a child would replace their files. */
-    private static final List<String> INHERITED = List.of(
-            ARCHIVE,
-            AOT_CACHE,
-            "-Xshare:",
-            "-Xlog:disable",
-            "-Xlog:all=error:stderr",
-            "-Xlog:cds*=off",
-            "--enable-native-access=",
-            "--sun-misc-unsafe-memory-access=");
+    /** The launcher's options against warnings about RocksDB and Netty. An AOT cache fits only a JVM with the same ones. */
+    private static final List<String> ACCESS =
+            List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+
+    /** The user's log options are left out: a child would replace their files. */
+    private static final List<String> INHERITED =
+            List.of(ARCHIVE, AOT_CACHE, "-Xshare:", "-Xlog:disable", "-Xlog:all=error:stderr", "-Xlog:cds*=off");
 
     /** The JVM refuses to start with an AOT cache and one of these options, which a file of options might contain too. */
     private static final Pattern OWN_ARCHIVE =
@@ -96,6 +93,7 @@ public record JavaProcessSpec(
     public List<String> command() {
         List<String> command = new ArrayList<>(launcher);
         command.add(System.getProperty("java.home") + File.separator + "bin" + File.separator + "java");
+        command.addAll(ACCESS);
         command.addAll(inherited(ManagementFactory.getRuntimeMXBean().getInputArguments()));
         command.addAll(jvmArgs);
         command.add("-cp");

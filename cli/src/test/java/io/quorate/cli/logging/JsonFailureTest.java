@@ -8,12 +8,14 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.topology.NodeId;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,16 +40,14 @@ class JsonFailureTest {
                     directory.resolve("node.yaml"),
                     "node: n1\nlisten: 127.0.0.1:" + port + "\ndataDirectory: data\nlog: {format: JSON}\n" + line);
             Path errors = directory.resolve("errors");
-            Process node = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-XX:TieredStopAtLevel=1",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            "io.quorate.cli.command.Main",
-                            "node",
-                            "--config",
-                            file.toString())
+            JavaProcessSpec spec = new JavaProcessSpec(
+                    "n1",
+                    "io.quorate.cli.command.Main",
+                    List.of("-XX:TieredStopAtLevel=1"),
+                    List.of("node", "--config", file.toString()),
+                    Map.of(),
+                    errors);
+            Process node = new ProcessBuilder(spec.command())
                     .redirectError(errors.toFile())
                     .start();
             try {

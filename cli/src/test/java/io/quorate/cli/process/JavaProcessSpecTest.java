@@ -17,8 +17,13 @@ class JavaProcessSpecTest {
                 .command();
 
         assertThat(command.get(0)).endsWith("java");
-        assertThat(command.subList(1, 3)).containsExactly("-Xmx64m", "-cp");
-        assertThat(command.subList(4, command.size())).containsExactly(ObedientChild.class.getName(), "a", "b");
+        assertThat(command.subList(1, 5))
+                .containsExactly(
+                        "--enable-native-access=ALL-UNNAMED",
+                        "--sun-misc-unsafe-memory-access=allow",
+                        "-Xmx64m",
+                        "-cp");
+        assertThat(command.subList(6, command.size())).containsExactly(ObedientChild.class.getName(), "a", "b");
     }
 
     @Test
@@ -44,7 +49,7 @@ class JavaProcessSpecTest {
 
     @Test
     void aChildInheritsTheAotCacheUnlessItsOwnOptionsConflict() {
-        List<String> parent = List.of("-Xmx1g", "--enable-native-access=ALL-UNNAMED", "-XX:AOTCache=a.aot");
+        List<String> parent = List.of("-Xmx1g", "-Xlog:disable", "-XX:AOTCache=a.aot");
         JavaProcessSpec child = JavaProcessSpec.of("child", Object.class, Path.of("log"));
         assertThat(child.inherited(parent)).isEqualTo(parent.subList(1, 3));
         assertThat(child.withJvmArgs(List.of("-Xshare:off")).inherited(parent)).isEqualTo(parent.subList(1, 2));
