@@ -154,7 +154,7 @@ public final class ThreadOwner {
 
             @Override
             protected void terminated() {
-                forget(this);
+                poolEnded(this);
             }
         };
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -187,10 +187,32 @@ public final class ThreadOwner {
         return work -> task(prefix + "-" + number.incrementAndGet(), stop, work);
     }
 
-    /** The executor itself interrupts these threads, if they are to be interrupted. */
+    /**
+     * The executor itself interrupts these threads, if they are to be interrupted. The owner knows each from its creation, because the JDK's
+     * pools start a thread without calling {@link Thread#start}.
+     */
     private ThreadFactory workers(String prefix, Work work, boolean ofTimer) {
         AtomicInteger number = new AtomicInteger();
-        return loop -> new Worker(prefix + "-" + number.incrementAndGet(), loop, work, ofTimer);
+        return new ThreadFactory() {
+            @Override
+            public Thread newThread(Runnable loop) {
+                Worker worker = new Worker(prefix + "-" + number.incrementAndGet(), loop, work, ofTimer, this);
+                began(worker);
+                return worker;
+            }
+        };
+    }
+
+    /** A pool that is being shut down may have created a thread that it never starts. */
+    private void poolEnded(ThreadPoolExecutor pool) {
+        forget(pool);
+        for (Owned thread : running) {
+            if (thread instanceof Worker worker
+                    && worker.maker == pool.getThreadFactory()
+                    && worker.getState() == Thread.State.NEW) {
+                ended(worker);
+            }
+        }
     }
 
     private void beginTask() {
@@ -321,7 +343,7 @@ public final class ThreadOwner {
 
         @Override
         protected void terminated() {
-            forget(this);
+            poolEnded(this);
         }
     }
 
@@ -329,17 +351,19 @@ public final class ThreadOwner {
     private final class Worker extends Owned {
         private final Work work;
         private final boolean ofTimer;
+        private final ThreadFactory maker;
         /** Of its current or last task. */
         private ThreadWatch.Call call;
 
-        Worker(String name, Runnable loop, Work work, boolean ofTimer) {
+        Worker(String name, Runnable loop, Work work, boolean ofTimer, ThreadFactory maker) {
             super(name, Stop.FINISH, loop);
             this.work = work;
             this.ofTimer = ofTimer;
+            this.maker = maker;
         }
     }
 
-    /** The owner knows a thread from its start, so one that is never started needs no cleanup. */
+    /** The owner knows a task from its start, so one that is never started needs no cleanup. */
     private class Owned extends Thread {
         private final String givenName;
         private final Stop stop;
@@ -371,6 +395,7 @@ public final class ThreadOwner {
         @Override
         public void run() {
             try {
+                began(this); // A caller's own pool may have bypassed start.
                 if (stopped && stop == Stop.INTERRUPT) {
                     interrupt();
                 }

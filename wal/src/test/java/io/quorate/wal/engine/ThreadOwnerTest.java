@@ -7,6 +7,7 @@ import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -114,6 +115,24 @@ class ThreadOwnerTest {
         Thread.currentThread().interrupt(); // This ends the wait at once.
         assertThat(owner.stopAndAwait()).containsExactly("slow");
         assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void aStopWaitsForTheThreadsOfEveryKindOfPool() {
+        runningOn(owner.pool("pool", 1, Stop.FINISH));
+        runningOn(owner.timer("timer", Stop.FINISH));
+        runningOn(owner.adopt(Executors.newCachedThreadPool(owner.tasks("adopted", Stop.FINISH)), Stop.FINISH));
+
+        Thread.currentThread().interrupt(); // This ends the wait at once.
+        assertThat(owner.stopAndAwait()).containsExactly("adopted-1", "pool-1", "timer-1");
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void aThreadThatItsPoolNeverStartsIsNotAwaited() {
+        owner.pool("pool", 1, Stop.FINISH).getThreadFactory().newThread(() -> {});
+
+        assertThat(owner.stopAndAwait()).isEmpty();
     }
 
     @Test
