@@ -18,9 +18,6 @@ import org.slf4j.LoggerFactory;
 public final class RatisCompatibility {
     private static final Logger log = LoggerFactory.getLogger(RatisCompatibility.class);
 
-    /** The start of every version that differs from the supported one only in its patch number. */
-    private static final String SERIES = SUPPORTED.substring(0, SUPPORTED.lastIndexOf('.') + 1);
-
     private static final class ForNode {
         static final Optional<String> REFUSAL = inspect(
                 true,
@@ -52,7 +49,8 @@ public final class RatisCompatibility {
     private RatisCompatibility() {}
 
     /**
-     * Checks Ratis for a node. A node also works around behaviour that no inspection can see, so it refuses any other minor version.
+     * Checks Ratis for a node. A node also works around behaviour that no inspection can see, so it refuses any other version: even a
+     * patch release can change what Ratis reports when a write fails.
      *
      * @throws IOException if Ratis is not supported; names the version found, the supported one and what is missing
      */
@@ -76,14 +74,14 @@ public final class RatisCompatibility {
         }
     }
 
-    private static Optional<String> inspect(boolean seriesRequired, Stream<Requirement> required) {
+    private static Optional<String> inspect(boolean versionRequired, Stream<Requirement> required) {
         Map<String, String> versions = RatisVersions.versions();
         List<String> missing = required.flatMap(each -> each.missing().stream()).toList();
-        boolean inSeries = versions.values().stream().allMatch(version -> version.startsWith(SERIES));
-        if (!missing.isEmpty() || seriesRequired && !inSeries) {
+        boolean supported = versions.values().stream().allMatch(SUPPORTED::equals);
+        if (!missing.isEmpty() || versionRequired && !supported) {
             return Optional.of(RatisVersions.refusal(versions, missing));
         }
-        if (!versions.values().stream().allMatch(SUPPORTED::equals)) {
+        if (!supported) {
             log.warn(
                     "found Apache Ratis {}, but Quorate is tested only with {}",
                     RatisVersions.describe(versions),

@@ -200,8 +200,12 @@ class RatisCompatibilityTest {
 
     @Test
     @Tag("integration")
-    void anotherPatchVersionWithAllMembersIsAccepted() throws Exception {
-        assertThat(with(Map.of(VERSION, "version=3.3.9"), Use.NODE_CHECK)).containsExactly(ACCEPTED);
+    void anotherPatchVersionIsRefusedOnlyByANode() throws Exception {
+        List<String> results = with(Map.of(VERSION, "version=3.3.1"), Use.SHARD_HOST, Use.OWN_SERVER);
+        assertThat(results.get(0))
+                .contains("ratis-server 3.3.1", "Use version 3.3.0")
+                .doesNotContain("missing");
+        assertThat(results.get(1)).isEqualTo(ACCEPTED);
     }
 
     /** The manifest of a repackaged jar has the application's version. */
