@@ -10,9 +10,9 @@
  * interface, or an optional, array, collection or map of these. It is never null. The manual's page {@code rows.md} lists the types, and {@code
  * tables.md} those that keys and indexes refuse. Keys sort strings by code point, enums by name, and bytes and UUIDs as unsigned.
  *
- * <p>A record's constructor may validate its fields. Let it throw a {@link io.quorate.tables.Refusal}, because any other exception halts the
- * replica when a command's handler calls the constructor. It must keep accepting exactly what it once accepted: it is part of the rules that
- * replicas share, and it also runs for each stored row that is read.
+ * <p>A record's constructor may validate its fields. Let it throw a {@link io.quorate.tables.Refusal}, because any other exception counts as
+ * a failure of the handler that calls the constructor. It must keep accepting exactly what it once accepted: it is part of the rules that
+ * replicas share, and a stored row that it rejects halts the replica when a command reads it.
  *
  * <h2>Routing keys</h2>
  *
