@@ -16,6 +16,8 @@ class PlantedMessageBugsTest {
 
     private static final String GOING_BACK = "afterShardsGoBackEachMessageIsAppliedOnceOrIsListed";
 
+    private static final String RECOVERY = "afterARecoveryWithUncommittedEntriesEachMessageIsAppliedOnceOrIsListed";
+
     enum PlantedBug {
         A_REPEAT_IS_APPLIED(RANDOM, "messages.MessageReceiver", "marks.store(batch);", ""),
         THE_HALVES_SHARE_AN_ORIGIN(RANDOM, "messages.MessageQueue", "old.timeline() == timeline", "true"),
@@ -37,6 +39,10 @@ class PlantedMessageBugsTest {
         A_BATCH_HIDES_A_GAP(GOING_BACK, "messages.MessageReceiver", "marks.hasGapBefore(batch)", "false"),
         AN_IDLE_RECEIVER_IS_NOT_REFILLED(GOING_BACK, "messages.SenderChannels", "(lacks ? lacking : left)", "left"),
         UNDONE_MESSAGES_ARE_NOT_NAMED(GOING_BACK, "messages.RouteAudit", "if (ahead.isEmpty())", "if (ahead != null)"),
+        AN_UNCOMMITTED_MESSAGE_KEEPS_ITS_ORIGIN(
+                RECOVERY, "messages.ForkedMessages", "covered.add(message);", "covered.clear();"),
+        AN_APPLIED_MESSAGE_GETS_A_NEW_ORIGIN(RECOVERY, "messages.ForkedMessages", "!had.contains(position)", "true"),
+        AN_UNCOMMITTED_MESSAGE_HIDES_UNDONE_ONES(RECOVERY, "courier.ForkCheck", "if (undone == 0)", "if (undone >= 0)"),
         A_SPLIT_FORGETS_AN_ORIGIN(
                 RANDOM,
                 "messages.MessageQueue",
@@ -55,7 +61,8 @@ class PlantedMessageBugsTest {
     @ParameterizedTest
     @EnumSource
     void theSimulationFailsWithTheBug(PlantedBug bug, @TempDir Path directory) throws Exception {
-        String test = bug.test.equals(GOING_BACK) ? "GoingBackTest" : "MessageDeliveryTest";
+        String test =
+                bug.test.equals(GOING_BACK) || bug.test.equals(RECOVERY) ? "GoingBackTest" : "MessageDeliveryTest";
         PatchedTestRun run = new PatchedTestRun("tests", "io.quorate.tests.tables." + test);
         assertThat(run.failureOf(bug.test, bug.patch, directory)).containsPattern("Assertion(Failed)?Error");
     }

@@ -11,6 +11,7 @@ import io.quorate.tables.TableApplication;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.messages.Imbalance;
+import io.quorate.tables.wire.Counts.Loss;
 import io.quorate.tables.wire.Counts.Tally;
 import io.quorate.tables.wire.Messages.AdvanceLoss;
 import io.quorate.tables.wire.Messages.Hold;
@@ -228,6 +229,107 @@ class GoingBackTest {
 
         assertThat(listed()).hasSize(10);
         checkExact("after the image");
+    }
+
+    /** Posts to a copy of a shard, as to a leader whose entries are never committed. */
+    private void postUncommitted(ForkableShard survivor, String from, String to) {
+        String text = from + " to " + to + " " + (100_000 + posted++);
+        survivor.append(SCHEMA.encode(new Post(from, to, text)), ++route.nowMillis);
+        survivor.notes.add(text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theUncommittedMessagesThatARecoveryKeepsAreNotTakenForRepeats(boolean splitFirst) {
+        postAndDeliver(3);
+        post("ann", "zoe");
+        ForkableShard survivor = route.shards.get(A).image();
+        postUncommitted(survivor, "ann", "zoe");
+        postUncommitted(survivor, "ann", "zoe");
+        route.nowMillis++;
+        postAndDeliver(10);
+        goBack(A, survivor);
+        if (splitFirst) {
+            route.split(A, "d");
+        }
+        route.settle();
+
+        assertThat(listed()).hasSize(10);
+        assertThat(received()).hasSize(4 + 10 + 2).doesNotHaveDuplicates().containsAll(sent());
+        assertThat(route.audit()).isEmpty();
+    }
+
+    @Test
+    void undoneMessagesAreListedAlthoughAnUncommittedOneIsYounger() {
+        postAndDeliver(3);
+        ForkableShard survivor = route.shards.get(A).image();
+        postAndDeliver(10);
+        postUncommitted(survivor, "ann", "bob");
+        goBack(A, survivor);
+        route.settle();
+
+        assertThat(listed()).hasSize(10);
+        checkExact("after the recovery");
+    }
+
+    @Test
+    void aLongQueueOfAppliedMessagesIsNotAppliedAgainAfterItsSenderGoesBack() {
+        IntStream.range(0, 2500).forEach(i -> post("ann", "zoe"));
+        ForkableShard survivor = route.shards.get(A).image();
+        postUncommitted(survivor, "ann", "zoe");
+        route.nowMillis++;
+        postAndDeliver(1);
+        goBack(A, survivor);
+        route.settle();
+
+        assertThat(listed()).hasSize(1);
+        assertThat(received()).hasSize(2502).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void anUncommittedMessageIsDeliveredAlthoughManyUndoneOnesAreOlder() {
+        postAndDeliver(1);
+        ForkableShard survivor = route.shards.get(A).image();
+        postAndDeliver(1100);
+        postUncommitted(survivor, "ann", "zoe");
+        route.nowMillis++;
+        postAndDeliver(1);
+        goBack(A, survivor);
+        route.settle();
+
+        assertThat(received()).hasSize(1103).containsAll(sent());
+        assertThat(route.shards.get(B).ledger().losses().stream()
+                        .mapToLong(Loss::listed)
+                        .sum())
+                .isEqualTo(1101);
+    }
+
+    @Test
+    void afterARecoveryWithUncommittedEntriesEachMessageIsAppliedOnceOrIsListed() {
+        long first = Long.getLong("quorate.seed", 0);
+        for (long seed = first; seed < first + Long.getLong("quorate.seeds", 12); seed++) {
+            posted = 0;
+            route = new ForkableRoute(SCHEMA);
+            SplittableRandom random = new SplittableRandom(seed);
+            Map<ShardId, List<ForkableShard>> pasts = new HashMap<>();
+            IntStream.range(0, 300).forEach(i -> act(random, pasts));
+            ForkableShard lost = route.ownerOf("ann");
+            ForkableShard survivor = lost.image();
+            for (int i = random.nextInt(1, 20); i > 0; i--) {
+                route.nowMillis++;
+                if (random.nextInt(3) == 0) {
+                    postUncommitted(survivor, "ann", PEOPLE.get(random.nextInt(PEOPLE.size())));
+                } else {
+                    post("bob", PEOPLE.get(random.nextInt(PEOPLE.size())));
+                }
+                route.runFor(Duration.ofMillis(random.nextInt(60)));
+            }
+            List.copyOf(route.shards.keySet()).stream()
+                    .filter(name -> route.shards.get(name) == lost)
+                    .forEach(name -> goBack(name, survivor));
+            route.settle();
+            checkExact("seed " + seed);
+        }
     }
 
     @ParameterizedTest

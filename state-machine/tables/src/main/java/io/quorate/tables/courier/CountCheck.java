@@ -86,11 +86,19 @@ record CountCheck(ShardId self, Network network) {
                                 .thenApply(answer -> Optional.of(MessageLedger.decode(answer))));
     }
 
-    /** Reads a receiver's ledger, and returns to the queue what that has lost. */
-    CompletableFuture<Compared> compare(MessageLedger own, ShardId receiver, Bytes keys) {
+    /**
+     * Reads a receiver's ledger, and returns to the queue what that has lost.
+     *
+     * @param first true if the lane waits for the result, which lets a {@link ForkCheck} precede its batches
+     */
+    CompletableFuture<Compared> compare(MessageLedger own, ShardId receiver, Bytes keys, boolean first) {
         return network.query(receiver, MessageLedger.query())
                 .thenCompose(answer -> introduced(receiver, MessageLedger.decode(answer.value())))
                 .exceptionallyCompose(failure -> uncounted(receiver, failure))
+                .thenCompose(peer -> peer.filter(_ -> first)
+                        .map(ledger -> checkForks(own, receiver, keys, ledger))
+                        .orElse(DONE)
+                        .thenApply(_ -> peer))
                 .thenCompose(peer -> {
                     List<Channel> channels =
                             MessageLedger.channelsTo(own.channels(), peer.flatMap(MessageLedger::log), keys);
@@ -117,6 +125,11 @@ record CountCheck(ShardId self, Network network) {
                             .toList();
                     return rewind(behind, keys, marks, 0).thenApply(done -> compared);
                 });
+    }
+
+    private CompletableFuture<Void> checkForks(MessageLedger own, ShardId name, Bytes keys, MessageLedger peer) {
+        ForkCheck.Receiver receiver = new ForkCheck.Receiver(name, peer.log().orElseThrow(), keys);
+        return each(peer.marks(), marks -> ForkCheck.run(this, own, receiver, marks));
     }
 
     /** A leader of release 0.8 refuses the query as malformed, but so does a shard of another application. */
@@ -195,7 +208,7 @@ record CountCheck(ShardId self, Network network) {
         return CompletableFuture.allOf(items.stream().map(step).toArray(CompletableFuture<?>[]::new));
     }
 
-    private CompletableFuture<Bytes> commit(ShardId shard, Messages.Request command) {
+    CompletableFuture<Bytes> commit(ShardId shard, Messages.Request command) {
         return network.append(shard, command.encode()).thenApply(outcome -> {
             Lane.failureOf(outcome).ifPresent(reason -> {
                 throw new Obstacle(reason);

@@ -55,8 +55,10 @@ final class CountRounds {
         own.thenAccept(ledger -> refused = ledger.refused());
         Map<ShardId, CompletableFuture<CountCheck.Compared>> compared = new LinkedHashMap<>();
         for (Lane lane : due) {
+            boolean first = lane.isUnchecked();
             compared.put(
-                    lane.receiver(), own.thenCompose(ledger -> check.compare(ledger, lane.receiver(), lane.keys())));
+                    lane.receiver(),
+                    own.thenCompose(ledger -> check.compare(ledger, lane.receiver(), lane.keys(), first)));
             lane.check(compared.get(lane.receiver()));
         }
         if (round) {

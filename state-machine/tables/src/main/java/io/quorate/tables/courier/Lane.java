@@ -101,6 +101,10 @@ final class Lane {
         return sent.isPresent();
     }
 
+    boolean isUnchecked() {
+        return unchecked;
+    }
+
     boolean isChecking() {
         return check.isPresent();
     }

@@ -70,6 +70,14 @@ public record MessageLedger(
                 rows(view, LedgerKeys.JOURNALS, (key, row) -> JournalHead.CODEC.decode(row)));
     }
 
+    /** Returns {@link Position#NONE} for an origin that the shard does not know. */
+    public Position lastSent(UUID origin) {
+        return sent.stream()
+                .filter(last -> last.origin().equals(origin))
+                .map(Sent::last)
+                .reduce(Position.NONE, Position::max);
+    }
+
     public static List<Channel> channels(StateView view) {
         return rows(view, LedgerKeys.CHANNELS, (key, row) -> Channel.CODEC.decode(row));
     }

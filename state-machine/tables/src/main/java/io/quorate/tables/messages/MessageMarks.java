@@ -1,6 +1,7 @@
 package io.quorate.tables.messages;
 
 import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.wire.Counts.Mark;
 import io.quorate.tables.wire.Counts.Peer;
 import io.quorate.tables.wire.Counts.Position;
@@ -37,12 +38,13 @@ final class MessageMarks {
     }
 
     private List<Mark> of(UUID origin) {
-        return stored.computeIfAbsent(
-                origin,
-                absent -> transaction
-                        .get(LedgerKeys.of(LedgerKeys.MARKS, origin))
-                        .map(row -> Marks.Row.CODEC.decode(row).marks())
-                        .orElse(List.of()));
+        return stored.computeIfAbsent(origin, absent -> stored(transaction, origin));
+    }
+
+    static List<Mark> stored(StateView view, UUID origin) {
+        return view.get(LedgerKeys.of(LedgerKeys.MARKS, origin))
+                .map(row -> Marks.Row.CODEC.decode(row).marks())
+                .orElse(List.of());
     }
 
     private void put(UUID origin, List<Mark> now) {

@@ -30,7 +30,7 @@ import java.util.function.Predicate;
  * all of them, and the receivers drop the repeats.
  *
  * <p>Invariant: the ids of one origin rise, and only one history adds to them. So a shard takes a new origin in each timeline: after a split,
- * a promotion, a restore or a recovery.
+ * a promotion, a restore or a recovery. {@link ForkedMessages} restores the invariant for the uncommitted entries that a recovery keeps.
  *
  * <p>A row has the origin, the time and the request. From feature level 13, the name of the request that has sent it comes first.
  */
@@ -130,6 +130,22 @@ final class MessageQueue {
                 .toBytes();
         transaction.put(key(message.id()), row);
         return row.length();
+    }
+
+    static boolean has(StateView view, Position position) {
+        return view.get(key(position.id()))
+                .filter(row -> Position.of(message(position.id(), row)).equals(position))
+                .isPresent();
+    }
+
+    /** Gives a pending message another origin. It keeps its place in the queue, and is left alone if it was not sent at feature level 13. */
+    static void relabel(StateTransaction transaction, Message message, UUID origin) {
+        Bytes row = transaction.get(key(message.id())).orElseThrow();
+        if (row.at(0) == STRING) {
+            Message relabelled = new Message(origin, message.id(), message.sentMillis(), message.request());
+            put(transaction, new TupleReader(row).string(), relabelled);
+            noteLast(transaction, origin, Position.of(message));
+        }
     }
 
     static void store(StateTransaction transaction, QueueHead head) {

@@ -10,6 +10,7 @@ import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Counts.Loss;
 import io.quorate.tables.wire.Counts.Mark;
+import io.quorate.tables.wire.Counts.Position;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Messages.AdvanceLoss;
 import io.quorate.tables.wire.Messages.Blocked;
@@ -56,6 +57,9 @@ public final class MessageRequests {
             checkKeys(List.of(rewind.keys()));
             rewind.marks()
                     .forEach(of -> checkKeys(of.marks().stream().map(Mark::keys).toList()));
+        } else if (command instanceof Messages.Relabel relabel) {
+            checkKeys(List.of(relabel.keys()));
+            checkKeys(relabel.applied().marks().marks().stream().map(Mark::keys).toList());
         } else if (command instanceof Messages.Query) {
             throw new CodecException("a reserved query was sent as a command");
         }
@@ -130,6 +134,9 @@ public final class MessageRequests {
                         .map(row -> new TupleWriter().integer(row).toBytes());
             }
             case Disown disown -> new MessageMarks(entry, transaction).disown(disown);
+            case Messages.Relabel relabel -> {
+                return Optional.of(Position.CODEC.encode(ForkedMessages.relabel(relabel, transaction)));
+            }
             case AdvanceLoss step -> {
                 return MessageLosses.advance(step, transaction).map(Loss.CODEC::encode);
             }
@@ -174,6 +181,9 @@ public final class MessageRequests {
             return RawPage.CODEC.encode(RefusedMessages.page(view, read.after()));
         } else if (query instanceof Messages.ReadPending read) {
             return RawPage.CODEC.encode(MessageQueue.page(view, read.after()));
+        } else if (query instanceof Messages.ReadApplied read) {
+            checkKeys(List.of(read.keys()));
+            return Messages.Applied.CODEC.encode(ForkedMessages.read(read, view));
         } else if (query instanceof ReadLost read) {
             return RawPage.CODEC.encode(MessageLosses.page(view, read));
         }

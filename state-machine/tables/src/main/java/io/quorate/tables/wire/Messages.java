@@ -197,6 +197,28 @@ public final class Messages {
     public record Disown(UUID origin, Position after, Position upTo, String sender, String receiver, long count)
             implements Bookkeeping {}
 
+    /** A query for a part of a receiver's journal: the messages of an origin in {@code (after, upTo]}. It is answered with {@link Applied}. */
+    public record ReadApplied(UUID origin, Bytes keys, Position after, Position upTo, long fromRow) implements Query {}
+
+    /**
+     * Messages that a receiver has handled, with its marks at that moment.
+     *
+     * @param nextRow present if the journal goes on
+     * @param forgottenMillis the journal may lack messages that were sent up to this time
+     */
+    public record Applied(List<Position> positions, Optional<Long> nextRow, OriginMarks marks, long forgottenMillis) {
+        public static final TupleCodec<Applied> CODEC = Codecs.NEWEST.of(Applied.class);
+    }
+
+    /**
+     * A command that tells a sender all that a receiver has handled in {@code (after, upTo]}. The other pending messages that the marks cover
+     * get a new origin. It answers with the last handled position that the sender knows.
+     *
+     * @param log the receiver's
+     */
+    public record Relabel(UUID log, Bytes keys, Position after, Position upTo, Applied applied)
+            implements Bookkeeping {}
+
     /** A command that takes the next step with a loss. It answers with the loss, or with nothing if that is gone. */
     public record AdvanceLoss(UUID loss, LossStep step) implements Bookkeeping {}
 

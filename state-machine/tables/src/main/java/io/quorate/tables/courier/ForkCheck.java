@@ -1,0 +1,119 @@
+package io.quorate.tables.courier;
+
+import io.quorate.tables.messages.ForkedMessages;
+import io.quorate.tables.messages.MessageLedger;
+import io.quorate.tables.wire.Counts.Mark;
+import io.quorate.tables.wire.Counts.OriginMarks;
+import io.quorate.tables.wire.Counts.Position;
+import io.quorate.tables.wire.Messages.Applied;
+import io.quorate.tables.wire.Messages.Collect;
+import io.quorate.tables.wire.Messages.Collected;
+import io.quorate.tables.wire.Messages.Cursor;
+import io.quorate.tables.wire.Messages.Disown;
+import io.quorate.tables.wire.Messages.Id;
+import io.quorate.tables.wire.Messages.ReadApplied;
+import io.quorate.tables.wire.Messages.Relabel;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Looks for {@link ForkedMessages} of one origin before a lane sends its first batch. If the receiver's last message is neither confirmed nor
+ * pending, the sender has gone back, and the check compares the receiver's journal with the queue. What only the queue has gets another
+ * origin, and what only the journal has is named as undone. Each step may be repeated.
+ *
+ * @param confirmed the last message that has left the queue for this receiver
+ * @param sent the last message of the origin
+ */
+record ForkCheck(CountCheck shard, Receiver receiver, UUID origin, Position confirmed, Position sent) {
+    private static final int POSITIONS_PER_COMMAND = 1024;
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    /** The shard at the other end of a lane. */
+    record Receiver(ShardId name, UUID log, Bytes keys) {}
+
+    static CompletableFuture<Void> run(CountCheck shard, MessageLedger own, Receiver receiver, OriginMarks of) {
+        Position confirmed = ForkedMessages.lastConfirmed(
+                MessageLedger.channelsTo(own.channels(), Optional.of(receiver.log()), receiver.keys()), of.origin());
+        ForkCheck check = new ForkCheck(shard, receiver, of.origin(), confirmed, own.lastSent(of.origin()));
+        return of.marks().stream()
+                .filter(mark -> mark.sender().isPresent())
+                .max(Comparator.comparing(Mark::position))
+                .filter(mark -> mark.position().isAfter(confirmed) && check.sent.isAfter(confirmed))
+                .map(mark -> check.isPending(mark)
+                        .thenCompose(pending -> pending ? DONE : check.readJournal(0, new ArrayList<>())))
+                .orElse(DONE);
+    }
+
+    private CompletableFuture<Boolean> isPending(Mark mark) {
+        Id before = new Id(mark.last().revision(), mark.last().position() - 1);
+        Cursor next = new Cursor(mark.keys(), before, 1, 1, Optional.empty(), List.of());
+        return shard.network()
+                .read(new Collect(List.of(next)).encode())
+                .thenApply(answer -> Collected.CODEC.decode(answer.value()).batches().stream()
+                        .flatMap(batch -> batch.messages().stream())
+                        .anyMatch(message -> message.origin().equals(origin)
+                                && Position.of(message).equals(mark.position())));
+    }
+
+    private CompletableFuture<Void> readJournal(long fromRow, List<Position> found) {
+        return shard.network()
+                .query(receiver.name(), new ReadApplied(origin, receiver.keys(), confirmed, sent, fromRow).encode())
+                .thenCompose(answer -> {
+                    Applied page = Applied.CODEC.decode(answer.value());
+                    found.addAll(page.positions());
+                    if (page.nextRow().isPresent()) {
+                        return readJournal(page.nextRow().get(), found);
+                    }
+                    List<Position> all = found.stream().sorted().toList();
+                    return page.forgottenMillis() >= sent.sentMillis()
+                            ? DONE
+                            : relabel(page, all, 0, confirmed).thenCompose(common -> disown(all, common));
+                });
+    }
+
+    /** Returns the last message that both histories have. */
+    private CompletableFuture<Position> relabel(Applied last, List<Position> all, int from, Position common) {
+        int to = Math.min(all.size(), from + POSITIONS_PER_COMMAND);
+        Relabel command = new Relabel(
+                receiver.log(),
+                receiver.keys(),
+                from == 0 ? confirmed : all.get(from - 1),
+                to == all.size() ? sent : all.get(to - 1),
+                new Applied(all.subList(from, to), Optional.empty(), last.marks(), last.forgottenMillis()));
+        return shard.commit(shard.self(), command).thenCompose(answer -> {
+            Position known = common.max(Position.CODEC.decode(answer));
+            return to == all.size() ? CompletableFuture.completedFuture(known) : relabel(last, all, to, known);
+        });
+    }
+
+    /** The receiver ignores the command if its own audit has changed its marks meanwhile, so this repeats until they show it. */
+    private CompletableFuture<Void> disown(List<Position> all, Position common) {
+        long undone = all.stream().filter(position -> position.isAfter(common)).count();
+        if (undone == 0) {
+            return DONE;
+        }
+        return shard.network()
+                .query(receiver.name(), MessageLedger.query())
+                .thenCompose(answer -> MessageLedger.decode(answer.value()).marks().stream()
+                        .filter(of -> of.origin().equals(origin))
+                        .flatMap(of -> of.marks().stream())
+                        .filter(mark ->
+                                mark.sender().isPresent() && mark.lastValid().isAfter(common))
+                        .max(Comparator.comparing(Mark::lastValid))
+                        .map(mark -> new Disown(
+                                origin,
+                                common,
+                                mark.lastValid(),
+                                shard.self().value(),
+                                receiver.name().value(),
+                                mark.lastValid().isAfter(sent) ? mark.count() : undone))
+                        .map(command -> shard.commit(receiver.name(), command).thenCompose(_ -> disown(all, common)))
+                        .orElse(DONE));
+    }
+}

@@ -1,0 +1,111 @@
+package io.quorate.tables.messages;
+
+import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.route.MessageSender;
+import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.wire.Counts.Channel;
+import io.quorate.tables.wire.Counts.OriginMarks;
+import io.quorate.tables.wire.Counts.Position;
+import io.quorate.tables.wire.Counts.Tally;
+import io.quorate.tables.wire.Messages.Applied;
+import io.quorate.tables.wire.Messages.Id;
+import io.quorate.tables.wire.Messages.Message;
+import io.quorate.tables.wire.Messages.ReadApplied;
+import io.quorate.tables.wire.Messages.Relabel;
+import io.quorate.tables.wire.RoutingKeys;
+import io.quorate.wal.log.Bytes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/**
+ * Separates two histories that have used one origin. A recovery keeps a survivor's uncommitted entries, although the lost majority may have
+ * committed others in their place and delivered their messages. The receiver's marks then cover messages that it has never had.
+ */
+public final class ForkedMessages {
+    private ForkedMessages() {}
+
+    /** Returns the last message of an origin that some channels have delivered. */
+    public static Position lastConfirmed(List<Channel> channels, UUID origin) {
+        return channels.stream()
+                .flatMap(channel -> channel.delivered().stream())
+                .filter(tally -> tally.origin().equals(origin))
+                .map(Tally::last)
+                .reduce(Position.NONE, Position::max);
+    }
+
+    static Applied read(ReadApplied query, StateView view) {
+        long forgottenMillis = MessageJournal.APPLIED.head(view).forgottenMillis();
+        MessageJournal.Step step = forgottenMillis >= query.upTo().sentMillis()
+                ? new MessageJournal.Step(List.of(), Optional.empty())
+                : MessageJournal.APPLIED.read(view, query.fromRow());
+        Predicate<Message> wanted = within(query.origin(), query.keys(), query.after(), query.upTo());
+        return new Applied(
+                step.rows().stream()
+                        .flatMap(stored -> stored.row().messages().stream())
+                        .filter(wanted)
+                        .map(Position::of)
+                        .toList(),
+                step.next(),
+                new OriginMarks(query.origin(), MessageMarks.stored(view, query.origin())),
+                forgottenMillis);
+    }
+
+    private static Predicate<Message> within(UUID origin, Bytes keys, Position after, Position upTo) {
+        Predicate<Bytes> owned = MessageSender.decodeKeys(keys);
+        return message -> message.origin().equals(origin)
+                && Position.of(message).isAfter(after)
+                && !Position.of(message).isAfter(upTo)
+                && owned.test(RoutingKeys.ofRequest(message.request()));
+    }
+
+    /** Returns the last of the receiver's messages that this shard has sent too. */
+    static Position relabel(Relabel command, StateTransaction transaction) {
+        Applied applied = command.applied();
+        UUID origin = applied.marks().origin();
+        MessageLedger own = MessageLedger.of(transaction);
+        List<Channel> channels = MessageLedger.channelsTo(own.channels(), Optional.of(command.log()), command.keys());
+        Position confirmed = lastConfirmed(channels, origin);
+        Id uncounted = MessageQueue.lastUncounted(transaction);
+        Set<Position> had = new HashSet<>(applied.positions());
+        Set<Position> pending = new HashSet<>();
+        List<Message> covered = new ArrayList<>();
+        Marks marks = Marks.of(List.of(applied.marks()));
+        Predicate<Message> inRange = within(origin, command.keys(), command.after(), command.upTo());
+        // The ids of the other history say nothing about the order of this queue.
+        Position start = MessageQueue.has(transaction, command.after()) ? command.after() : confirmed;
+        MessageQueue.scan(transaction, start.id(), message -> {
+            Position position = Position.of(message);
+            if (inRange.test(message)) {
+                pending.add(position);
+                if (!had.contains(position)
+                        && position.isAfter(confirmed)
+                        && message.sentMillis() > applied.forgottenMillis()
+                        && marks.reach(origin, position, RoutingKeys.ofRequest(message.request()))) {
+                    covered.add(message);
+                }
+            }
+            return message.sentMillis() <= command.upTo().sentMillis();
+        });
+        // The receiver's journal lacks what it has applied below feature level 13.
+        if (!channels.isEmpty() || uncounted.equals(Id.NONE)) {
+            UUID branch = branchOf(origin, own);
+            covered.forEach(message -> MessageQueue.relabel(transaction, message, branch));
+        }
+        return applied.positions().stream()
+                .filter(position -> pending.contains(position)
+                        || !position.isAfter(confirmed)
+                        || !position.id().isAfter(uncounted))
+                .reduce(Position.NONE, Position::max);
+    }
+
+    /** The halves of a split derive the same origin, so the receiver takes each message from only one of them. */
+    private static UUID branchOf(UUID origin, MessageLedger own) {
+        return MessageQueue.idOf(new TupleWriter().uuid(origin).raw(Position.CODEC.encode(own.lastSent(origin))));
+    }
+}
