@@ -7,6 +7,7 @@ import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.raft.TlsManagers;
+import io.quorate.statemachine.raft.compat.RatisCompatibility;
 import io.quorate.statemachine.rocksdb.NativeLibrary;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
@@ -148,6 +149,15 @@ public final class Preflight {
             NativeLibrary.load();
         } catch (StateStoreException e) {
             refuse("dataDirectory", NodeProblems.describe(e));
+        }
+    }
+
+    /** Checks that the Ratis on the class path is the one that a node accepts. */
+    public void ratis() {
+        try {
+            RatisCompatibility.checkForNode();
+        } catch (IOException e) {
+            refuse("node", e.getMessage());
         }
     }
 
