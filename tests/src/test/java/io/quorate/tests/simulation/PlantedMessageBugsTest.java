@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.tests.simulation.PatchedBuild.Patch;
 import java.nio.file.Path;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,17 @@ class PlantedMessageBugsTest {
     private static final String GOING_BACK = "afterShardsGoBackEachMessageIsAppliedOnceOrIsListed";
 
     private static final String RECOVERY = "afterARecoveryWithUncommittedEntriesEachMessageIsAppliedOnceOrIsListed";
+
+    private static final String SEQUELS = "whateverFollowsARecoveryEachMessageIsAppliedOnceOrIsListed";
+
+    private static final String BOTH_BACK = "undoneMessagesAreListedAgainIfTheReceiverGoesBackToBeforeItListedThem";
+
+    private static final String UPGRADE = "aMessageThatWasAppliedBeforeTheReceiversUpgradeIsNotAppliedAgain";
+
+    private static final String OUTAGE = "aRecoveryAfterDaysStillFindsTheReceiversJournal";
+
+    private static final Set<String> OF_GOING_BACK_TEST =
+            Set.of(GOING_BACK, RECOVERY, SEQUELS, BOTH_BACK, UPGRADE, OUTAGE);
 
     enum PlantedBug {
         A_REPEAT_IS_APPLIED(RANDOM, "messages.MessageReceiver", "marks.store(batch);", ""),
@@ -42,7 +54,16 @@ class PlantedMessageBugsTest {
         AN_UNCOMMITTED_MESSAGE_KEEPS_ITS_ORIGIN(
                 RECOVERY, "messages.ForkedMessages", "covered.add(message);", "covered.clear();"),
         AN_APPLIED_MESSAGE_GETS_A_NEW_ORIGIN(RECOVERY, "messages.ForkedMessages", "!had.contains(position)", "true"),
-        AN_UNCOMMITTED_MESSAGE_HIDES_UNDONE_ONES(RECOVERY, "courier.ForkCheck", "if (undone == 0)", "if (undone >= 0)"),
+        AN_UNCOMMITTED_MESSAGE_HIDES_UNDONE_ONES(
+                RECOVERY, "courier.ForkCheck", "position.isAfter(common)).count()", "false).count()"),
+        ONLY_THE_FIRST_ROUND_FINDS_A_FORK(SEQUELS, "courier.ForkCheck", "!first && last.isAfter(sent)", "!first"),
+        A_LATER_MESSAGE_KEEPS_ITS_ORIGIN(SEQUELS, "messages.ForkedMessages", "later.add(message);", "later.clear();"),
+        THE_AUDIT_KNOWS_NO_BRANCH(SEQUELS, "messages.RouteAudit", "lastSent.merge(branch, last, Position::max)", "{}"),
+        A_REWIND_ADOPTS_ANOTHER_HISTORY(
+                BOTH_BACK, "messages.SenderChannels", "mark.last().isAfter(last.last())", "false"),
+        THE_JOURNAL_CLAIMS_UNCOUNTED_MESSAGES(
+                UPGRADE, "messages.MessageJournal", "sentMillis > head.forgottenMillis()", "false"),
+        A_JOURNAL_SHRINKS_WHEN_A_PEER_RETURNS(OUTAGE, "courier.CountCheck", "steady.contains(peer)", "true"),
         A_SPLIT_FORGETS_AN_ORIGIN(
                 RANDOM,
                 "messages.MessageQueue",
@@ -61,8 +82,7 @@ class PlantedMessageBugsTest {
     @ParameterizedTest
     @EnumSource
     void theSimulationFailsWithTheBug(PlantedBug bug, @TempDir Path directory) throws Exception {
-        String test =
-                bug.test.equals(GOING_BACK) || bug.test.equals(RECOVERY) ? "GoingBackTest" : "MessageDeliveryTest";
+        String test = OF_GOING_BACK_TEST.contains(bug.test) ? "GoingBackTest" : "MessageDeliveryTest";
         PatchedTestRun run = new PatchedTestRun("tests", "io.quorate.tests.tables." + test);
         assertThat(run.failureOf(bug.test, bug.patch, directory)).containsPattern("Assertion(Failed)?Error");
     }

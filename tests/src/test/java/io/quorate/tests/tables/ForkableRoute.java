@@ -126,7 +126,9 @@ final class ForkableRoute {
 
         @Override
         public CompletableFuture<Optional<Lsn>> confirmedByStandbys(ShardId peer) {
-            return CompletableFuture.completedFuture(Optional.ofNullable(standbys.get(peer)));
+            return down.contains(peer)
+                    ? CompletableFuture.failedFuture(new IllegalStateException(peer + " does not answer"))
+                    : CompletableFuture.completedFuture(Optional.ofNullable(standbys.get(peer)));
         }
 
         @Override

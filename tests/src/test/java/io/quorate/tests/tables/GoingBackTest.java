@@ -13,6 +13,7 @@ import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.messages.Imbalance;
 import io.quorate.tables.wire.Counts.Loss;
 import io.quorate.tables.wire.Counts.Tally;
+import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Messages.AdvanceLoss;
 import io.quorate.tables.wire.Messages.Hold;
 import io.quorate.tables.wire.Messages.LossStep;
@@ -25,6 +26,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.VersionSupport;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -231,6 +233,62 @@ class GoingBackTest {
         checkExact("after the image");
     }
 
+    @Test
+    void undoneMessagesAreListedAgainIfTheReceiverGoesBackToBeforeItListedThem() {
+        // The largest number makes the rewind take several steps.
+        List.of(0, 3, 20_000).forEach(this::checkAnOldImageAndThenAnOldReceiver);
+    }
+
+    private void checkAnOldImageAndThenAnOldReceiver(int shared) {
+        route = new ForkableRoute(SCHEMA);
+        postAndDeliver(shared);
+        ForkableShard sender = route.shards.get(A).image();
+        postAndDeliver(10);
+        ForkableShard receiver = route.shards.get(B).image();
+        route.serve(A, sender);
+        postAndDeliver(shared + 2);
+        goBack(B, receiver);
+        route.settle();
+
+        assertThat(listed()).hasSize(10);
+        checkExact("after both have gone back");
+    }
+
+    @Test
+    void aMessageThatWasAppliedBeforeTheReceiversUpgradeIsNotAppliedAgain() {
+        route.shards.get(B).level = VersionSupport.OUTCOMES;
+        post("ann", "zoe");
+        ForkableShard backup = route.shards.get(A).image();
+        route.settle();
+        route.shards.get(B).level = VersionSupport.SERVICES;
+        route.settle();
+        postAndDeliver(2);
+        goBack(A, backup);
+        route.settle();
+
+        assertThat(listed()).hasSize(2);
+        checkExact("after the restore");
+    }
+
+    @Test
+    void aRecoveryAfterDaysStillFindsTheReceiversJournal() {
+        postAndDeliver(3);
+        ForkableShard survivor = route.shards.get(A).image();
+        postUncommitted(survivor, "ann", "zoe");
+        route.nowMillis++;
+        IntStream.range(0, 2).forEach(i -> post("bob", "zoe"));
+        route.settle();
+        route.down.add(A);
+        route.nowMillis += Duration.ofDays(3).toMillis();
+        route.settle();
+        route.down.clear();
+        goBack(A, survivor);
+        route.settle();
+
+        assertThat(listed()).hasSize(2);
+        checkExact("after the recovery");
+    }
+
     /** Posts to a copy of a shard, as to a leader whose entries are never committed. */
     private void postUncommitted(ForkableShard survivor, String from, String to) {
         String text = from + " to " + to + " " + (100_000 + posted++);
@@ -304,6 +362,79 @@ class GoingBackTest {
                 .isEqualTo(1101);
     }
 
+    /** Takes the owner of "ann" to a survivor that lacks some committed entries, and has others in their place. */
+    private void recoverWithUncommittedEntries(SplittableRandom random) {
+        ForkableShard lost = route.ownerOf("ann");
+        ForkableShard survivor = lost.image();
+        for (int i = random.nextInt(1, 20); i > 0; i--) {
+            route.nowMillis++;
+            if (random.nextInt(3) == 0) {
+                postUncommitted(survivor, "ann", PEOPLE.get(random.nextInt(PEOPLE.size())));
+            } else {
+                post("bob", PEOPLE.get(random.nextInt(PEOPLE.size())));
+            }
+            route.runFor(Duration.ofMillis(random.nextInt(60)));
+        }
+        List.copyOf(route.shards.keySet()).stream()
+                .filter(name -> route.shards.get(name) == lost)
+                .forEach(name -> goBack(name, survivor));
+    }
+
+    /** What follows a recovery. */
+    enum Sequel {
+        THE_RECEIVER_GOES_BACK_TO_BEFORE_THE_REPAIR,
+        THE_RECEIVER_GOES_BACK_TO_BEFORE_THE_FORK,
+        THE_SENDER_GOES_BACK_TO_BEFORE_THE_REPAIR,
+        THE_SENDER_GOES_BACK_TO_BEFORE_THE_FORK,
+        BOTH_GO_BACK_TO_BEFORE_THE_REPAIR,
+        THE_RECEIVER_SPLITS,
+        THE_SENDER_SPLITS,
+        ANOTHER_RECOVERY
+    }
+
+    @Test
+    void whateverFollowsARecoveryEachMessageIsAppliedOnceOrIsListed() {
+        EnumSet.allOf(Sequel.class).forEach(this::checkRecoveriesFollowedBy);
+    }
+
+    private void checkRecoveriesFollowedBy(Sequel sequel) {
+        long first = Long.getLong("quorate.seed", 0);
+        for (long seed = first; seed < first + Long.getLong("quorate.seeds", 12); seed++) {
+            posted = 0;
+            route = new ForkableRoute(SCHEMA);
+            SplittableRandom random = new SplittableRandom(seed);
+            postAndDeliver(random.nextInt(4));
+            ForkableShard oldSender = route.shards.get(A).image();
+            ForkableShard oldReceiver = route.shards.get(B).image();
+            recoverWithUncommittedEntries(random);
+            ForkableShard sender = route.shards.get(A).image();
+            ForkableShard receiver = route.shards.get(B).image();
+            route.runFor(Duration.ofMillis(random.nextBoolean() ? 8000 : random.nextInt(100)));
+            switch (sequel) {
+                case THE_RECEIVER_GOES_BACK_TO_BEFORE_THE_REPAIR -> goBack(B, receiver);
+                case THE_RECEIVER_GOES_BACK_TO_BEFORE_THE_FORK -> goBack(B, oldReceiver);
+                case THE_SENDER_GOES_BACK_TO_BEFORE_THE_REPAIR -> goBack(A, sender);
+                case THE_SENDER_GOES_BACK_TO_BEFORE_THE_FORK -> goBack(A, oldSender);
+                case BOTH_GO_BACK_TO_BEFORE_THE_REPAIR -> {
+                    goBack(A, sender);
+                    goBack(B, receiver);
+                }
+                case THE_RECEIVER_SPLITS -> route.split(B, "t");
+                case THE_SENDER_SPLITS -> route.split(A, "d");
+                case ANOTHER_RECOVERY -> recoverWithUncommittedEntries(random);
+            }
+            postAndDeliver(random.nextInt(3));
+            checkExact(sequel + ", seed " + seed);
+
+            List<Messages.Request> commands = new ArrayList<>();
+            route.beforeCommit = commands::add;
+            route.settle();
+            assertThat(commands)
+                    .as("the commands of a repaired route, seed " + seed)
+                    .isEmpty();
+        }
+    }
+
     @Test
     void afterARecoveryWithUncommittedEntriesEachMessageIsAppliedOnceOrIsListed() {
         long first = Long.getLong("quorate.seed", 0);
@@ -313,20 +444,7 @@ class GoingBackTest {
             SplittableRandom random = new SplittableRandom(seed);
             Map<ShardId, List<ForkableShard>> pasts = new HashMap<>();
             IntStream.range(0, 300).forEach(i -> act(random, pasts));
-            ForkableShard lost = route.ownerOf("ann");
-            ForkableShard survivor = lost.image();
-            for (int i = random.nextInt(1, 20); i > 0; i--) {
-                route.nowMillis++;
-                if (random.nextInt(3) == 0) {
-                    postUncommitted(survivor, "ann", PEOPLE.get(random.nextInt(PEOPLE.size())));
-                } else {
-                    post("bob", PEOPLE.get(random.nextInt(PEOPLE.size())));
-                }
-                route.runFor(Duration.ofMillis(random.nextInt(60)));
-            }
-            List.copyOf(route.shards.keySet()).stream()
-                    .filter(name -> route.shards.get(name) == lost)
-                    .forEach(name -> goBack(name, survivor));
+            recoverWithUncommittedEntries(random);
             route.settle();
             checkExact("seed " + seed);
         }

@@ -89,14 +89,18 @@ record CountCheck(ShardId self, Network network) {
     /**
      * Reads a receiver's ledger, and returns to the queue what that has lost.
      *
-     * @param first true if the lane waits for the result, which lets a {@link ForkCheck} precede its batches
+     * @param first true if the lane waits for the result before it sends a batch
      */
     CompletableFuture<Compared> compare(MessageLedger own, ShardId receiver, Bytes keys, boolean first) {
         return network.query(receiver, MessageLedger.query())
                 .thenCompose(answer -> introduced(receiver, MessageLedger.decode(answer.value())))
                 .exceptionallyCompose(failure -> uncounted(receiver, failure))
-                .thenCompose(peer -> peer.filter(_ -> first)
-                        .map(ledger -> checkForks(own, receiver, keys, ledger))
+                .thenCompose(peer -> peer.map(ledger -> ForkCheck.run(
+                                this,
+                                own,
+                                new ForkCheck.Receiver(receiver, ledger.log().orElseThrow(), keys),
+                                ledger.marks(),
+                                first))
                         .orElse(DONE)
                         .thenApply(_ -> peer))
                 .thenCompose(peer -> {
@@ -125,11 +129,6 @@ record CountCheck(ShardId self, Network network) {
                             .toList();
                     return rewind(behind, keys, marks, 0).thenApply(done -> compared);
                 });
-    }
-
-    private CompletableFuture<Void> checkForks(MessageLedger own, ShardId name, Bytes keys, MessageLedger peer) {
-        ForkCheck.Receiver receiver = new ForkCheck.Receiver(name, peer.log().orElseThrow(), keys);
-        return each(peer.marks(), marks -> ForkCheck.run(this, own, receiver, marks));
     }
 
     /** A leader of release 0.8 refuses the query as malformed, but so does a shard of another application. */
@@ -164,14 +163,18 @@ record CountCheck(ShardId self, Network network) {
                 .thenApply(done -> !found.isEmpty());
     }
 
-    /** Lists and reports the shard's losses, and only then lets its journals shrink. */
-    CompletableFuture<Void> tidy(MessageLedger own, Collection<ShardId> peers) {
+    /**
+     * Lists and reports the shard's losses, and only then lets its journals shrink.
+     *
+     * @param steady the peers that have answered for long enough that their checks no longer need the journals
+     */
+    CompletableFuture<Void> tidy(MessageLedger own, Collection<ShardId> peers, Collection<ShardId> steady) {
         long dueMillis = network.wallClockMillis() - KEEP_MILLIS - SLACK_MILLIS;
         boolean due = own.journals().stream()
                 .anyMatch(journal -> journal.bytes() > KEEP_BYTES + SLACK_BYTES
                         || journal.bytes() > 0 && journal.oldestMillis() < dueMillis);
         return each(own.losses(), this::report)
-                .thenCompose(done -> due ? standbys(peers).thenCompose(this::forget) : DONE);
+                .thenCompose(done -> due ? standbys(peers, steady).thenCompose(this::forget) : DONE);
     }
 
     private CompletableFuture<?> report(Loss loss) {
@@ -187,10 +190,11 @@ record CountCheck(ShardId self, Network network) {
                         .thenCompose(done -> commit(self, new AdvanceLoss(loss.id(), LossStep.REPORT)));
     }
 
-    /** The standbys of a peer that does not answer may lack anything. */
-    private CompletableFuture<List<Standbys>> standbys(Collection<ShardId> peers) {
+    /** A peer that does not answer, or has only just returned, may lack anything. */
+    private CompletableFuture<List<Standbys>> standbys(Collection<ShardId> peers, Collection<ShardId> steady) {
         List<CompletableFuture<Optional<Standbys>>> asked = peers.stream()
                 .map(peer -> network.confirmedByStandbys(peer)
+                        .thenApply(lsn -> steady.contains(peer) ? lsn : Optional.of(Lsn.ZERO))
                         .exceptionally(unknown -> Optional.of(Lsn.ZERO))
                         .thenApply(lsn -> lsn.map(it -> new Standbys(peer.value(), it.value()))))
                 .toList();
@@ -204,7 +208,7 @@ record CountCheck(ShardId self, Network network) {
                 .thenCompose(more -> Forget.ANSWER.decode(more) ? forget(standbys) : DONE);
     }
 
-    private static <T> CompletableFuture<Void> each(List<T> items, Function<T, CompletableFuture<?>> step) {
+    static <T> CompletableFuture<Void> each(List<T> items, Function<T, CompletableFuture<?>> step) {
         return CompletableFuture.allOf(items.stream().map(step).toArray(CompletableFuture<?>[]::new));
     }
 

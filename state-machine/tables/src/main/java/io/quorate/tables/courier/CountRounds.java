@@ -65,7 +65,11 @@ final class CountRounds {
             roundAtMillis = nowMillis + ROUND_MILLIS * (1 + lanes.size() / SHARDS_PER_ROUND);
             if (tidying.isDone()) {
                 List<ShardId> peers = lanes.stream().map(Lane::receiver).toList();
-                tidying = own.thenCompose(ledger -> check.tidy(ledger, peers));
+                List<ShardId> steady = lanes.stream()
+                        .filter(lane -> lane.isSteady(nowMillis))
+                        .map(Lane::receiver)
+                        .toList();
+                tidying = own.thenCompose(ledger -> check.tidy(ledger, peers, steady));
             }
             auditing = !due.isEmpty() && due.size() == lanes.size()
                     ? audit(own, compared)

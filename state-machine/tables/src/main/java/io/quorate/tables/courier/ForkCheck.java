@@ -18,47 +18,88 @@ import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
- * Looks for {@link ForkedMessages} of one origin before a lane sends its first batch. If the receiver's last message is neither confirmed nor
- * pending, the sender has gone back, and the check compares the receiver's journal with the queue. What only the queue has gets another
- * origin, and what only the journal has is named as undone. Each step may be repeated.
+ * Looks for {@link ForkedMessages} of one origin. If the receiver's last message is neither confirmed nor pending, the sender has gone back,
+ * and the check compares the receiver's journal with the queue. What only the queue has gets another origin, and what only the journal has
+ * is named as undone. Each step may be repeated.
  *
+ * @param seen the receiver's last message at the start of the check
  * @param confirmed the last message that has left the queue for this receiver
  * @param sent the last message of the origin
  */
-record ForkCheck(CountCheck shard, Receiver receiver, UUID origin, Position confirmed, Position sent) {
+record ForkCheck(CountCheck shard, Receiver receiver, UUID origin, Position seen, Position confirmed, Position sent) {
     private static final int POSITIONS_PER_COMMAND = 1024;
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     /** The shard at the other end of a lane. */
     record Receiver(ShardId name, UUID log, Bytes keys) {}
 
-    static CompletableFuture<Void> run(CountCheck shard, MessageLedger own, Receiver receiver, OriginMarks of) {
-        Position confirmed = ForkedMessages.lastConfirmed(
-                MessageLedger.channelsTo(own.channels(), Optional.of(receiver.log()), receiver.keys()), of.origin());
-        ForkCheck check = new ForkCheck(shard, receiver, of.origin(), confirmed, own.lastSent(of.origin()));
-        return of.marks().stream()
-                .filter(mark -> mark.sender().isPresent())
-                .max(Comparator.comparing(Mark::position))
-                .filter(mark -> mark.position().isAfter(confirmed) && check.sent.isAfter(confirmed))
-                .map(mark -> check.isPending(mark)
-                        .thenCompose(pending -> pending ? DONE : check.readJournal(0, new ArrayList<>())))
-                .orElse(DONE);
+    /**
+     * Checks each origin. A branch comes after its parent, whose check may have to give it its messages first.
+     *
+     * @param first true if the lane has sent nothing yet. Later rounds only find a receiver that has gone back to before an earlier check.
+     */
+    static CompletableFuture<Void> run(
+            CountCheck shard, MessageLedger own, Receiver receiver, List<OriginMarks> marks, boolean first) {
+        Set<UUID> branches = ForkedMessages.branches(own).keySet();
+        Map<Boolean, List<OriginMarks>> byBranch =
+                marks.stream().collect(Collectors.partitioningBy(of -> branches.contains(of.origin())));
+        Function<OriginMarks, CompletableFuture<?>> check =
+                of -> of(shard, own, receiver, of).run(of, first);
+        return CountCheck.each(byBranch.get(false), check).thenCompose(_ -> CountCheck.each(byBranch.get(true), check));
     }
 
-    private CompletableFuture<Boolean> isPending(Mark mark) {
-        Id before = new Id(mark.last().revision(), mark.last().position() - 1);
-        Cursor next = new Cursor(mark.keys(), before, 1, 1, Optional.empty(), List.of());
+    private static ForkCheck of(CountCheck shard, MessageLedger own, Receiver receiver, OriginMarks of) {
+        Position confirmed = ForkedMessages.lastConfirmed(
+                MessageLedger.channelsTo(own.channels(), Optional.of(receiver.log()), receiver.keys()), of.origin());
+        return new ForkCheck(
+                shard, receiver, of.origin(), lastOf(of, Mark::position), confirmed, own.lastSent(of.origin()));
+    }
+
+    private static Position lastOf(OriginMarks of, Function<Mark, Position> position) {
+        return of.marks().stream()
+                .filter(mark -> mark.sender().isPresent())
+                .map(position)
+                .reduce(Position.NONE, Position::max);
+    }
+
+    private CompletableFuture<Void> run(OriginMarks of, boolean first) {
+        Position last = first ? seen : lastOf(of, Mark::lastValid);
+        // The receiver's audit names what lies beyond the last message, and a later round checks the rest.
+        if (!isUnconfirmed(last) || !first && last.isAfter(sent)) {
+            return DONE;
+        }
+        // A message that leaves the queue meanwhile is confirmed in the ledger, so that is read second.
+        return isPending(last)
+                .thenCompose(pending -> pending
+                        ? DONE
+                        : shard.readOwn()
+                                .thenApply(own -> of(shard, own, receiver, of))
+                                .thenCompose(
+                                        now -> now.isUnconfirmed(last) ? now.readJournal(0, new ArrayList<>()) : DONE));
+    }
+
+    private boolean isUnconfirmed(Position position) {
+        return position.isAfter(confirmed) && sent.isAfter(confirmed);
+    }
+
+    private CompletableFuture<Boolean> isPending(Position position) {
+        Id before = new Id(position.id().revision(), position.id().position() - 1);
+        Cursor next = new Cursor(receiver.keys(), before, 1, 1, Optional.empty(), List.of());
         return shard.network()
                 .read(new Collect(List.of(next)).encode())
                 .thenApply(answer -> Collected.CODEC.decode(answer.value()).batches().stream()
                         .flatMap(batch -> batch.messages().stream())
                         .anyMatch(message -> message.origin().equals(origin)
-                                && Position.of(message).equals(mark.position())));
+                                && Position.of(message).equals(position)));
     }
 
     private CompletableFuture<Void> readJournal(long fromRow, List<Position> found) {
@@ -92,20 +133,22 @@ record ForkCheck(CountCheck shard, Receiver receiver, UUID origin, Position conf
         });
     }
 
-    /** The receiver ignores the command if its own audit has changed its marks meanwhile, so this repeats until they show it. */
+    /**
+     * The receiver ignores the command if its own audit has changed its marks meanwhile, so this repeats until they show it. The marks are
+     * lowered even if nothing is undone, which spares later rounds the journal.
+     */
     private CompletableFuture<Void> disown(List<Position> all, Position common) {
         long undone = all.stream().filter(position -> position.isAfter(common)).count();
-        if (undone == 0) {
-            return DONE;
-        }
         return shard.network()
                 .query(receiver.name(), MessageLedger.query())
                 .thenCompose(answer -> MessageLedger.decode(answer.value()).marks().stream()
-                        .filter(of -> of.origin().equals(origin))
+                        .filter(of -> of.origin().equals(origin)
+                                && lastOf(of, Mark::position).equals(seen))
                         .flatMap(of -> of.marks().stream())
                         .filter(mark ->
                                 mark.sender().isPresent() && mark.lastValid().isAfter(common))
                         .max(Comparator.comparing(Mark::lastValid))
+                        .filter(mark -> undone > 0 || !mark.lastValid().isAfter(sent))
                         .map(mark -> new Disown(
                                 origin,
                                 common,

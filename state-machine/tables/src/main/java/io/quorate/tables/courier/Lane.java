@@ -38,6 +38,9 @@ import java.util.stream.Stream;
 final class Lane {
     private static final Backoff RETRIES = new Backoff(RETRY_MILLIS, 16 * RETRY_MILLIS);
 
+    /** Several rounds of checks fit into this time, also in a large route. */
+    private static final long STEADY_MILLIS = 60_000;
+
     private static final String ELSEWHERE =
             "it is being split, or its primary is in another cluster; all primaries of a route must be in one";
 
@@ -64,6 +67,7 @@ final class Lane {
 
     private Optional<CompletableFuture<CountCheck.Compared>> check = Optional.empty();
     private Optional<CountCheck.Compared> compared = Optional.empty();
+    private Optional<Long> answeringSinceMillis = Optional.empty();
     private Optional<Tally> lastHandled = Optional.empty();
     private Optional<Sent> sent = Optional.empty();
     private Optional<String> obstacle = Optional.empty();
@@ -103,6 +107,13 @@ final class Lane {
 
     boolean isUnchecked() {
         return unchecked;
+    }
+
+    /** Returns false for a shard that has only just begun to answer, and so may have gone back unnoticed. */
+    boolean isSteady(long nowMillis) {
+        return answeringSinceMillis
+                .filter(since -> since + STEADY_MILLIS <= nowMillis)
+                .isPresent();
     }
 
     boolean isChecking() {
@@ -181,7 +192,9 @@ final class Lane {
             Optional<UUID> known = receiversLog();
             compared = Optional.of(answer.join());
             lastHandled = lastHandled.filter(any -> known.equals(receiversLog()));
+            answeringSinceMillis = answeringSinceMillis.or(() -> Optional.of(nowMillis));
         } catch (CompletionException e) {
+            answeringSinceMillis = Optional.empty();
             if (unchecked) {
                 fail(new Receipt(0, Optional.of(reasonOf(e)), false, Optional.empty()), nowMillis);
             }

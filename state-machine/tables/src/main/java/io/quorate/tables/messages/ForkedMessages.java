@@ -15,13 +15,16 @@ import io.quorate.tables.wire.Messages.ReadApplied;
 import io.quorate.tables.wire.Messages.Relabel;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Separates two histories that have used one origin. A recovery keeps a survivor's uncommitted entries, although the lost majority may have
@@ -65,7 +68,7 @@ public final class ForkedMessages {
     }
 
     /** Returns the last of the receiver's messages that this shard has sent too. */
-    static Position relabel(Relabel command, StateTransaction transaction) {
+    static Position relabel(Relabel command, LogEntry entry, StateTransaction transaction) {
         Applied applied = command.applied();
         UUID origin = applied.marks().origin();
         MessageLedger own = MessageLedger.of(transaction);
@@ -75,6 +78,7 @@ public final class ForkedMessages {
         Set<Position> had = new HashSet<>(applied.positions());
         Set<Position> pending = new HashSet<>();
         List<Message> covered = new ArrayList<>();
+        List<Message> later = new ArrayList<>();
         Marks marks = Marks.of(List.of(applied.marks()));
         Predicate<Message> inRange = within(origin, command.keys(), command.after(), command.upTo());
         // The ids of the other history say nothing about the order of this queue.
@@ -83,29 +87,52 @@ public final class ForkedMessages {
             Position position = Position.of(message);
             if (inRange.test(message)) {
                 pending.add(position);
-                if (!had.contains(position)
-                        && position.isAfter(confirmed)
-                        && message.sentMillis() > applied.forgottenMillis()
-                        && marks.reach(origin, position, RoutingKeys.ofRequest(message.request()))) {
-                    covered.add(message);
+                if (!had.contains(position) && position.isAfter(confirmed)) {
+                    if (!marks.reach(origin, position, RoutingKeys.ofRequest(message.request()))) {
+                        later.add(message);
+                    } else if (message.sentMillis() > applied.forgottenMillis()) {
+                        covered.add(message);
+                    }
                 }
             }
             return message.sentMillis() <= command.upTo().sentMillis();
         });
-        // The receiver's journal lacks what it has applied below feature level 13.
-        if (!channels.isEmpty() || uncounted.equals(Id.NONE)) {
-            UUID branch = branchOf(origin, own);
-            covered.forEach(message -> MessageQueue.relabel(transaction, message, branch));
-        }
-        return applied.positions().stream()
+        Position common = applied.positions().stream()
                 .filter(position -> pending.contains(position)
                         || !position.isAfter(confirmed)
                         || !position.id().isAfter(uncounted))
                 .reduce(Position.NONE, Position::max);
+        // The receiver's journal lacks what it has applied below feature level 13.
+        if (!channels.isEmpty() || uncounted.equals(Id.NONE)) {
+            UUID branch = branchOf(origin, own.lastSent(origin));
+            covered.forEach(message -> MessageQueue.relabel(transaction, message, branch));
+            // Under the old origin, the later messages would hide the undone ones from a receiver that goes back.
+            if (had.stream().anyMatch(position -> position.isAfter(common)) && hasEnded(origin, entry, transaction)) {
+                later.forEach(message -> MessageQueue.relabel(transaction, message, branch));
+            }
+        }
+        return common;
+    }
+
+    /** The messages of the present origin may be under way, and must keep their origin unless the receiver drops them. */
+    private static boolean hasEnded(UUID origin, LogEntry entry, StateTransaction transaction) {
+        return QueueHead.of(transaction)
+                .filter(head -> head.origin().equals(origin) && head.timeline() == transaction.timelineOf(entry))
+                .isEmpty();
+    }
+
+    /**
+     * Returns the origins that a sender would give to forked messages, each with the last message that it could get. The sender has those
+     * messages even if it has gone back to before it relabelled them.
+     */
+    public static Map<UUID, Position> branches(MessageLedger sender) {
+        return sender.sent().stream()
+                .collect(Collectors.toMap(
+                        sent -> branchOf(sent.origin(), sent.last()), MessageLedger.Sent::last, Position::max));
     }
 
     /** The halves of a split derive the same origin, so the receiver takes each message from only one of them. */
-    private static UUID branchOf(UUID origin, MessageLedger own) {
-        return MessageQueue.idOf(new TupleWriter().uuid(origin).raw(Position.CODEC.encode(own.lastSent(origin))));
+    private static UUID branchOf(UUID origin, Position lastSent) {
+        return MessageQueue.idOf(new TupleWriter().uuid(origin).raw(Position.CODEC.encode(lastSent)));
     }
 }

@@ -16,6 +16,7 @@ import java.util.UUID;
  * (6, "refused", request)      the number and the size of the refused messages
  * (6, "loss", id)              messages that are undone or missing
  * (6, "journal", "sent")       the extent of a journal; the other one is "applied"
+ * (6, "rewind", log, origin, keys)  between the steps of a rewind, the last message found that the receiver still has
  * </pre>
  */
 public final class LedgerKeys {
@@ -29,6 +30,7 @@ public final class LedgerKeys {
     public static final Bytes REFUSED = named("refused");
     public static final Bytes LOSSES = named("loss");
     public static final Bytes JOURNALS = named("journal");
+    static final Bytes REWINDS = named("rewind");
 
     private LedgerKeys() {}
 

@@ -71,6 +71,16 @@ final class MessageJournal {
                         head.forgottenMillis()));
     }
 
+    /** Notes that the journal never had the messages that were sent up to some time. */
+    void beginAfter(StateTransaction transaction, long sentMillis) {
+        JournalHead head = head(transaction);
+        if (sentMillis > head.forgottenMillis()) {
+            store(
+                    transaction,
+                    new JournalHead(head.firstRow(), head.nextRow(), head.bytes(), head.oldestMillis(), sentMillis));
+        }
+    }
+
     private void store(StateTransaction transaction, JournalHead head) {
         transaction.put(headKey, JournalHead.CODEC.encode(head));
     }

@@ -78,6 +78,11 @@ final class MessageMarks {
                     new MessageJournal.Row(sender, batch.keys(), transaction.wallClockMillis(entry), handled));
         });
         for (Tally more : SenderChannels.plus(List.of(), handled)) {
+            if (batch.sender().isPresent()) {
+                of(more.origin()).stream()
+                        .filter(mark -> mark.sender().isEmpty())
+                        .forEach(uncounted -> MessageJournal.APPLIED.beginAfter(transaction, uncounted.sentMillis()));
+            }
             Optional<Mark> old = marks.find(more.origin(), batch.keys());
             Optional<Peer> sender = batch.sender().or(() -> old.flatMap(Mark::sender));
             List<Mark> now = new ArrayList<>(of(more.origin()));
@@ -130,7 +135,9 @@ final class MessageMarks {
                     old.stream()
                             .map(mark -> ahead.test(mark) ? mark.namedAfter(command.after()) : mark)
                             .toList());
-            MessageLosses.undone(command, entry, transaction);
+            if (command.count() > 0) {
+                MessageLosses.undone(command, entry, transaction);
+            }
         }
     }
 }

@@ -135,7 +135,7 @@ public final class MessageRequests {
             }
             case Disown disown -> new MessageMarks(entry, transaction).disown(disown);
             case Messages.Relabel relabel -> {
-                return Optional.of(Position.CODEC.encode(ForkedMessages.relabel(relabel, transaction)));
+                return Optional.of(Position.CODEC.encode(ForkedMessages.relabel(relabel, entry, transaction)));
             }
             case AdvanceLoss step -> {
                 return MessageLosses.advance(step, transaction).map(Loss.CODEC::encode);

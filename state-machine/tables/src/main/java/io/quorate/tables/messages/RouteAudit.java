@@ -10,6 +10,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,19 +22,25 @@ import java.util.UUID;
  */
 public final class RouteAudit {
     private final Map<ShardId, MessageLedger> route;
+    private final Map<UUID, Position> lastSent = new HashMap<>();
 
     private RouteAudit(Map<ShardId, MessageLedger> route) {
         this.route = route;
+        for (MessageLedger ledger : route.values()) {
+            ledger.sent().forEach(sent -> lastSent.merge(sent.origin(), sent.last(), Position::max));
+            ForkedMessages.branches(ledger).forEach((branch, last) -> lastSent.merge(branch, last, Position::max));
+        }
     }
 
     /** @param route the ledgers of all its shards */
     public static List<Imbalance> of(Map<ShardId, MessageLedger> route) {
+        RouteAudit audit = new RouteAudit(route);
         List<Imbalance> found = new ArrayList<>();
         route.entrySet().stream()
                 .sorted(Comparator.comparing(shard -> shard.getKey().value()))
                 .forEach(shard -> {
-                    found.addAll(new RouteAudit(route).behind(shard.getKey(), shard.getValue()));
-                    found.addAll(undoneAt(shard.getKey(), shard.getValue(), route));
+                    found.addAll(audit.behind(shard.getKey(), shard.getValue()));
+                    found.addAll(audit.undoneAt(shard.getKey(), shard.getValue()));
                 });
         return found;
     }
@@ -41,8 +48,12 @@ public final class RouteAudit {
     /** @param route none of its ledgers may have been read before the receiver's */
     public static List<Imbalance.Undone> undoneAt(
             ShardId receiver, MessageLedger ledger, Map<ShardId, MessageLedger> route) {
+        return new RouteAudit(route).undoneAt(receiver, ledger);
+    }
+
+    private List<Imbalance.Undone> undoneAt(ShardId receiver, MessageLedger ledger) {
         return ledger.marks().stream()
-                .flatMap(origin -> new RouteAudit(route).undone(receiver, origin).stream())
+                .flatMap(origin -> undone(receiver, origin).stream())
                 .toList();
     }
 
@@ -83,11 +94,7 @@ public final class RouteAudit {
     }
 
     private Optional<Imbalance.Undone> undone(ShardId receiver, OriginMarks of) {
-        Position sent = route.values().stream()
-                .flatMap(ledger -> ledger.sent().stream())
-                .filter(last -> last.origin().equals(of.origin()))
-                .map(MessageLedger.Sent::last)
-                .reduce(Position.NONE, Position::max);
+        Position sent = lastSent.getOrDefault(of.origin(), Position.NONE);
         List<Mark> ahead = of.marks().stream()
                 .filter(mark -> mark.sender().isPresent() && mark.lastValid().isAfter(sent))
                 .sorted(Comparator.comparing(Mark::position))

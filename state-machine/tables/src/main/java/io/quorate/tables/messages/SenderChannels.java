@@ -2,6 +2,8 @@ package io.quorate.tables.messages;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Counts.Channel;
 import io.quorate.tables.wire.Counts.Peer;
@@ -15,12 +17,12 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -28,6 +30,8 @@ import java.util.stream.Stream;
 
 /** A sender's account of what each receiver has confirmed, and the repair of a receiver that has gone back. */
 public final class SenderChannels {
+    private static final TupleCodec<Tally> TALLY = Codecs.NEWEST.of(Tally.class);
+
     /** The messages of one origin in the channel with some keys. */
     private record Flow(UUID origin, Bytes keys) {}
 
@@ -35,6 +39,15 @@ public final class SenderChannels {
 
     private static Bytes key(UUID log, Bytes keys) {
         return new TupleWriter().raw(LedgerKeys.CHANNELS).uuid(log).bytes(keys).toBytes();
+    }
+
+    private static Bytes sharedKey(UUID log, Flow flow) {
+        return new TupleWriter()
+                .raw(LedgerKeys.REWINDS)
+                .uuid(log)
+                .uuid(flow.origin())
+                .bytes(flow.keys())
+                .toBytes();
     }
 
     static Channel of(StateView view, Peer receiver, Bytes keys) {
@@ -114,7 +127,7 @@ public final class SenderChannels {
                 MessageLedger.channels(transaction),
                 Optional.of(command.receiver().log()),
                 command.keys());
-        Map<Flow, Position> kept = new HashMap<>();
+        Map<Flow, Position> kept = new LinkedHashMap<>();
         channels.forEach(channel -> channel.delivered().stream()
                 .filter(tally -> !marks.reach(tally))
                 .forEach(tally -> kept.put(
@@ -122,6 +135,7 @@ public final class SenderChannels {
                         marks.tally(tally.origin(), channel.keys())
                                 .map(Tally::last)
                                 .orElse(Position.NONE))));
+        Map<Flow, Message> lastShared = new LinkedHashMap<>();
         List<Message> lacking = new ArrayList<>();
         MessageJournal.Step step = MessageJournal.SENT.read(transaction, command.fromRow());
         for (MessageJournal.Stored stored : step.rows()) {
@@ -130,8 +144,11 @@ public final class SenderChannels {
                 List<Message> left = new ArrayList<>();
                 for (Message message : row.messages()) {
                     Position position = Position.of(message);
-                    boolean lacks =
-                            position.isAfter(kept.getOrDefault(new Flow(message.origin(), row.keys()), position));
+                    Flow flow = new Flow(message.origin(), row.keys());
+                    boolean lacks = position.isAfter(kept.getOrDefault(flow, position));
+                    if (!lacks && kept.containsKey(flow)) {
+                        lastShared.merge(flow, message, BinaryOperator.maxBy(Comparator.comparing(Position::of)));
+                    }
                     (lacks ? lacking : left).add(message);
                 }
                 if (left.size() < row.messages().size()) {
@@ -140,10 +157,25 @@ public final class SenderChannels {
             }
         }
         MessageQueue.restore(transaction, lacking, step.next().isEmpty());
+        UUID log = command.receiver().log();
+        lastShared.forEach((flow, message) -> noteShared(sharedKey(log, flow), message, kept.get(flow), transaction));
         if (step.next().isEmpty()) {
             channels.forEach(channel -> lower(channel, command, marks, entry, transaction));
+            kept.keySet().forEach(flow -> transaction.delete(sharedKey(log, flow)));
         }
         return step.next();
+    }
+
+    /** The halves of a receiver may rewind their parent's channel at the same time, so a step never lowers what another has found. */
+    private static void noteShared(Bytes key, Message message, Position mark, StateTransaction transaction) {
+        boolean known = transaction
+                .get(key)
+                .map(row -> TALLY.decode(row).last())
+                .filter(last -> last.isAfter(Position.of(message)) && !last.isAfter(mark))
+                .isPresent();
+        if (!known) {
+            transaction.put(key, TALLY.encode(tallyOf(message, 0)));
+        }
     }
 
     /** Lowers a channel to what its receiver has, and records what the sender has forgotten beyond that. */
@@ -155,7 +187,9 @@ public final class SenderChannels {
                 .filter(lacks)
                 .forEach(tally -> MessageLosses.missing(command, tally, had.apply(tally), entry, transaction));
         UnaryOperator<List<Tally>> lowered = tallies -> tallies.stream()
-                .flatMap(tally -> lacks.test(tally) ? had.apply(tally).stream() : Stream.of(tally))
+                .flatMap(tally -> lacks.test(tally)
+                        ? had.apply(tally).flatMap(mark -> lastShared(channel, mark, transaction)).stream()
+                        : Stream.of(tally))
                 .toList();
         store(
                 transaction,
@@ -164,5 +198,18 @@ public final class SenderChannels {
                         channel.keys(),
                         lowered.apply(channel.delivered()),
                         lowered.apply(channel.forgotten())));
+    }
+
+    /** Returns the last message up to a receiver's mark that this shard has sent. The mark itself may be of another history. */
+    private static Optional<Tally> lastShared(Channel channel, Tally mark, StateView view) {
+        Optional<Tally> inJournal = view.get(
+                        sharedKey(channel.receiver().log(), new Flow(mark.origin(), channel.keys())))
+                .map(TALLY::decode);
+        return Stream.concat(inJournal.stream(), channel.forgotten().stream())
+                .filter(tally -> tally.origin().equals(mark.origin()))
+                .max(Comparator.comparing(Tally::last))
+                .map(last -> mark.last().isAfter(last.last())
+                        ? new Tally(last.origin(), last.last(), last.routingKey(), mark.count())
+                        : mark);
     }
 }

@@ -211,8 +211,8 @@ public final class Messages {
     }
 
     /**
-     * A command that tells a sender all that a receiver has handled in {@code (after, upTo]}. The other pending messages that the marks cover
-     * get a new origin. It answers with the last handled position that the sender knows.
+     * A command that tells a sender all that a receiver has handled in {@code (after, upTo]}. The other pending messages of the
+     * origin get a new one. It answers with the last handled position that the sender knows.
      *
      * @param log the receiver's
      */
