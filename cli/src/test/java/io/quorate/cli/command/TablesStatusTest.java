@@ -177,7 +177,10 @@ class TablesStatusTest {
 
             nodes.run("backup create " + directory.resolve("place"));
             assertThat(nodes.run("backup restore " + directory.resolve("place") + " --only low --as copy --json"))
-                    .contains("[copy] may exchange messages");
+                    .doesNotContain("may exchange messages");
+            nodes.run("shards remove low --yes");
+            assertThat(nodes.run("backup restore " + directory.resolve("place") + " --only low --json"))
+                    .contains("[low] may exchange messages");
         }
     }
 }

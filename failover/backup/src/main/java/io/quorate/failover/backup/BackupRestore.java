@@ -163,8 +163,10 @@ final class BackupRestore {
             steps.add(shard::configure);
             steps.add(() -> shard.finish(options.files()));
         }
-        steps.add(() ->
-                RestoredMessages.warning(calls, withoutTheirRoutes(chosen)).ifPresent(report::warn));
+        if (options.name().isEmpty()) { // A copy under another name is in no route.
+            steps.add(() ->
+                    RestoredMessages.warning(calls, withoutTheirRoutes(chosen)).ifPresent(report::warn));
+        }
         if (!scope.isWhole()) {
             steps.add(() -> settings.reportOmitted(scope.omittedRoutes(), !scope.isCopy()));
         }
