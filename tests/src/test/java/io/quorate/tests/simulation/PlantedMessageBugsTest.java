@@ -19,19 +19,14 @@ class PlantedMessageBugsTest {
 
     private static final String RECOVERY = "afterARecoveryWithUncommittedEntriesEachMessageIsAppliedOnceOrIsListed";
 
-    private static final String SEQUELS = "whateverFollowsARecoveryEachMessageIsAppliedOnceOrIsListed";
-
-    private static final String BOTH_BACK = "undoneMessagesAreListedAgainIfTheReceiverGoesBackToBeforeItListedThem";
-
-    private static final String UPGRADE = "aMessageThatWasAppliedBeforeTheReceiversUpgradeIsNotAppliedAgain";
-
-    private static final String OUTAGE = "aRecoveryAfterDaysStillFindsTheReceiversJournal";
-
-    private static final Set<String> OF_GOING_BACK_TEST =
-            Set.of(GOING_BACK, RECOVERY, SEQUELS, BOTH_BACK, UPGRADE, OUTAGE);
+    /** The other tests are in {@code GoingBackTest}. */
+    private static final Set<String> OF_DELIVERY_TEST = Set.of(
+            RANDOM,
+            "aSenderThatStartsOnAnOldImageOfItsDiskLosesNoNewMessage",
+            "aKeyThatMovesToAnotherReceiverGetsItsOlderMessages");
 
     enum PlantedBug {
-        A_REPEAT_IS_APPLIED(RANDOM, "messages.MessageReceiver", "marks.store(batch);", ""),
+        A_REPEAT_IS_APPLIED(RANDOM, "messages.MessageReceiver", "!marks.isRepeat(message, routingKey)", "true"),
         THE_HALVES_SHARE_AN_ORIGIN(RANDOM, "messages.MessageQueue", "old.timeline() == timeline", "true"),
         A_LANE_SKIPS_WHAT_HAS_FAILED(
                 RANDOM,
@@ -56,14 +51,46 @@ class PlantedMessageBugsTest {
         AN_APPLIED_MESSAGE_GETS_A_NEW_ORIGIN(RECOVERY, "messages.ForkedMessages", "!had.contains(position)", "true"),
         AN_UNCOMMITTED_MESSAGE_HIDES_UNDONE_ONES(
                 RECOVERY, "courier.ForkCheck", "position.isAfter(common)).count()", "false).count()"),
-        ONLY_THE_FIRST_ROUND_FINDS_A_FORK(SEQUELS, "courier.ForkCheck", "!first && last.isAfter(sent)", "!first"),
-        A_LATER_MESSAGE_KEEPS_ITS_ORIGIN(SEQUELS, "messages.ForkedMessages", "later.add(message);", "later.clear();"),
-        THE_AUDIT_KNOWS_NO_BRANCH(SEQUELS, "messages.RouteAudit", "lastSent.merge(branch, last, Position::max)", "{}"),
+        ONLY_THE_FIRST_ROUND_FINDS_A_FORK(
+                "anIdleLaneFindsAReceiverThatHasGoneBackToBeforeTheRepairOfAFork",
+                "courier.ForkCheck",
+                "!first && last.isAfter(sent)",
+                "!first"),
+        A_LATER_MESSAGE_KEEPS_ITS_ORIGIN(
+                "keptMessagesThatAreSentAgainHideNoUndoneOnes",
+                "messages.ForkedMessages",
+                "later.add(message);",
+                "later.clear();"),
+        THE_AUDIT_KNOWS_NO_BRANCH(
+                "aSenderThatGoesBackToBeforeTheRepairOfAForkStillHasItsMessages",
+                "messages.RouteAudit",
+                "mark.named().isPresent()",
+                "false"),
+        THE_AUDIT_TRUSTS_EVERY_BRANCH(
+                "aKeptMessageThatArrivesUnderBothOriginsIsListedOnce",
+                "messages.RouteAudit",
+                "mark.named().isPresent()",
+                "true"),
+        A_FIRST_BATCH_HIDES_UNDONE_MESSAGES(
+                "anImageFromBeforeTheFirstMessageToAReceiverHidesNoUndoneOnes",
+                "messages.MessageMarks",
+                "batch.before().isEmpty()",
+                "false"),
         A_REWIND_ADOPTS_ANOTHER_HISTORY(
-                BOTH_BACK, "messages.SenderChannels", "mark.last().isAfter(last.last())", "false"),
+                "undoneMessagesAreListedAgainIfTheReceiverGoesBackToBeforeItListedThem",
+                "messages.SenderChannels",
+                "mark.last().isAfter(last.last())",
+                "false"),
         THE_JOURNAL_CLAIMS_UNCOUNTED_MESSAGES(
-                UPGRADE, "messages.MessageJournal", "sentMillis > head.forgottenMillis()", "false"),
-        A_JOURNAL_SHRINKS_WHEN_A_PEER_RETURNS(OUTAGE, "courier.CountCheck", "steady.contains(peer)", "true"),
+                "aMessageThatWasAppliedBeforeTheReceiversUpgradeIsNotAppliedAgain",
+                "messages.MessageJournal",
+                "sentMillis > head.forgottenMillis()",
+                "false"),
+        A_JOURNAL_SHRINKS_WHEN_A_PEER_RETURNS(
+                "aRecoveryAfterDaysStillFindsTheReceiversJournal",
+                "courier.CountRounds",
+                "lane.isSteady(nowMillis)",
+                "true"),
         A_SPLIT_FORGETS_AN_ORIGIN(
                 RANDOM,
                 "messages.MessageQueue",
@@ -82,7 +109,7 @@ class PlantedMessageBugsTest {
     @ParameterizedTest
     @EnumSource
     void theSimulationFailsWithTheBug(PlantedBug bug, @TempDir Path directory) throws Exception {
-        String test = OF_GOING_BACK_TEST.contains(bug.test) ? "GoingBackTest" : "MessageDeliveryTest";
+        String test = OF_DELIVERY_TEST.contains(bug.test) ? "MessageDeliveryTest" : "GoingBackTest";
         PatchedTestRun run = new PatchedTestRun("tests", "io.quorate.tests.tables." + test);
         assertThat(run.failureOf(bug.test, bug.patch, directory)).containsPattern("Assertion(Failed)?Error");
     }

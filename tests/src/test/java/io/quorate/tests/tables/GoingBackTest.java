@@ -271,6 +271,150 @@ class GoingBackTest {
     }
 
     @Test
+    void aRecoveryAfterARollingUpgradeDeliversWhatItKeeps() {
+        route.shards.get(B).level = VersionSupport.OUTCOMES;
+        postAndDeliver(1);
+        route.shards.get(B).level = VersionSupport.SERVICES;
+        route.settle();
+        ForkableShard survivor = route.shards.get(A).image();
+        postUncommitted(survivor, "bob", "zoe");
+        route.nowMillis++;
+        postAndDeliver(2);
+        goBack(A, survivor);
+        route.settle();
+
+        checkExact("after the recovery");
+    }
+
+    @Test
+    void anImageFromBeforeTheFirstMessageToAReceiverHidesNoUndoneOnes() {
+        post("ann", "bob");
+        ForkableShard image = route.shards.get(A).image();
+        route.nowMillis++;
+        postAndDeliver(4);
+        route.serve(A, image);
+        IntStream.range(0, 5).forEach(_ -> stepAlone(A));
+        postAndDeliver(1);
+
+        assertThat(listed()).hasSize(4);
+        checkExact("after the image");
+    }
+
+    private void stepAlone(ShardId name) {
+        route.nowMillis++;
+        route.links.get(name).step();
+        while (!route.underWay.isEmpty()) {
+            route.underWay.removeFirst().run();
+        }
+    }
+
+    @Test
+    void aReceiverThatGoesBackAndSplitsDuringTheFirstConfirmationLosesNothing() {
+        route.settle();
+        ForkableShard empty = route.shards.get(A).image();
+        post("zoe", "bob");
+        while (received().isEmpty()) {
+            stepAlone(B);
+        }
+        route.nowMillis += 200;
+        route.links.get(B).step();
+        List<Runnable> confirmation = List.copyOf(route.underWay);
+        route.underWay.clear();
+        goBack(A, empty);
+        route.split(A, "d");
+        route.underWay.addAll(confirmation);
+        post("zoe", "bob");
+        route.settle();
+
+        checkExact("after the split");
+    }
+
+    @Test
+    void oldJournalsAreForgottenOnceAfterTheShardsHaveAnsweredForAMinute() {
+        postAndDeliver(3);
+        route.nowMillis += Duration.ofHours(25).toMillis();
+        List.of(A, B).forEach(name -> route.serve(name, route.shards.get(name)));
+        List<Messages.Request> commands = new ArrayList<>();
+        route.beforeCommit = commands::add;
+        route.runFor(Duration.ofSeconds(50));
+        assertThat(commands).isEmpty();
+
+        route.runFor(Duration.ofSeconds(50));
+        assertThat(commands).hasSize(2).hasOnlyElementsOfType(Messages.Forget.class);
+    }
+
+    @Test
+    void anIdleLaneFindsAReceiverThatHasGoneBackToBeforeTheRepairOfAFork() {
+        postAndDeliver(3);
+        ForkableShard survivor = route.shards.get(A).image();
+        postAndDeliver(4);
+        postUncommitted(survivor, "ann", "bob");
+        goBack(A, survivor);
+        ForkableShard receiver = route.shards.get(B).image();
+        route.settle();
+        goBack(B, receiver);
+        route.settle();
+
+        assertThat(listed()).hasSize(4);
+        checkExact("after both have gone back");
+    }
+
+    @Test
+    void aSenderThatGoesBackToBeforeTheRepairOfAForkStillHasItsMessages() {
+        postAndDeliver(3);
+        ForkableShard survivor = route.shards.get(A).image();
+        postUncommitted(survivor, "bob", "zoe");
+        route.nowMillis++;
+        postAndDeliver(4);
+        goBack(A, survivor);
+        route.settle();
+        goBack(A, survivor);
+        route.nowMillis += 5000;
+        stepAlone(B);
+        route.settle();
+
+        assertThat(listed()).hasSize(4);
+        checkExact("after the second recovery");
+    }
+
+    @Test
+    void keptMessagesThatAreSentAgainHideNoUndoneOnes() {
+        postAndDeliver(3);
+        ForkableShard survivor = route.shards.get(A).image();
+        postUncommitted(survivor, "bob", "zoe");
+        route.nowMillis++;
+        postAndDeliver(4);
+        postUncommitted(survivor, "bob", "zoe");
+        goBack(A, survivor);
+        ForkableShard receiver = route.shards.get(B).image();
+        route.settle();
+        goBack(B, receiver);
+        postAndDeliver(1);
+
+        assertThat(listed()).hasSize(4);
+        checkExact("after both have gone back");
+    }
+
+    @Test
+    void aKeptMessageThatArrivesUnderBothOriginsIsListedOnce() {
+        postAndDeliver(3);
+        ForkableShard receiver = route.shards.get(B).image();
+        ForkableShard survivor = route.shards.get(A).image();
+        postUncommitted(survivor, "bob", "zoe");
+        route.nowMillis++;
+        postAndDeliver(4);
+        goBack(A, survivor);
+        route.settle();
+        goBack(B, receiver);
+        route.settle();
+        goBack(A, survivor);
+        route.settle();
+
+        assertThat(received()).hasSize(3 + 2);
+        assertThat(listed()).containsExactly(survivor.notes.getLast());
+    }
+
+    @Test
     void aRecoveryAfterDaysStillFindsTheReceiversJournal() {
         postAndDeliver(3);
         ForkableShard survivor = route.shards.get(A).image();

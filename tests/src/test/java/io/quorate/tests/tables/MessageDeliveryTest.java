@@ -280,7 +280,7 @@ class MessageDeliveryTest {
     private static void deliver(ShardDriver sender, ShardDriver receiver) {
         Bytes keys = OwnedKeys.ALL.encode();
         Bytes query = new Messages.Collect(
-                        List.of(new Messages.Cursor(keys, Messages.Id.NONE, 1000, 10, Optional.empty(), List.of())))
+                        List.of(new Messages.Cursor(keys, Messages.Id.NONE, 1000, 10, Optional.empty())))
                 .encode();
         Messages.Batch batch =
                 Messages.Collected.CODEC.decode(sender.query(query)).batches().get(0);

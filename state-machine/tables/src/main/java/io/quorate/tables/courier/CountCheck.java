@@ -31,7 +31,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Compares a shard's counts with those of its route, and mends or names each difference. Every step is a command that may be repeated, so a
@@ -51,9 +50,8 @@ record CountCheck(ShardId self, Network network) {
      * The ledgers of the sender and then of one receiver.
      *
      * @param peer empty if the receiver is below feature level 13
-     * @param channels the keys of the sender's channels to it
      */
-    record Compared(MessageLedger own, Optional<MessageLedger> peer, List<Bytes> channels) {}
+    record Compared(MessageLedger own, Optional<MessageLedger> peer) {}
 
     /** A step has failed for a reason that an operator can read. */
     private static final class Obstacle extends RuntimeException {
@@ -109,12 +107,7 @@ record CountCheck(ShardId self, Network network) {
                     List<Tally> delivered = channels.stream()
                             .flatMap(channel -> channel.delivered().stream())
                             .toList();
-                    Compared compared = new Compared(
-                            own,
-                            peer,
-                            Stream.concat(Stream.of(keys), channels.stream().map(Channel::keys))
-                                    .distinct()
-                                    .toList());
+                    Compared compared = new Compared(own, peer);
                     if (peer.isEmpty() && !delivered.isEmpty()) {
                         throw new Obstacle(
                                 "it is below feature level 13 again; run 'quorate shards upgrade " + receiver + "'");
@@ -170,9 +163,11 @@ record CountCheck(ShardId self, Network network) {
      */
     CompletableFuture<Void> tidy(MessageLedger own, Collection<ShardId> peers, Collection<ShardId> steady) {
         long dueMillis = network.wallClockMillis() - KEEP_MILLIS - SLACK_MILLIS;
-        boolean due = own.journals().stream()
+        boolean full = own.journals().stream().anyMatch(journal -> journal.bytes() > MAX_BYTES);
+        boolean old = own.journals().stream()
                 .anyMatch(journal -> journal.bytes() > KEEP_BYTES + SLACK_BYTES
                         || journal.bytes() > 0 && journal.oldestMillis() < dueMillis);
+        boolean due = full || old && steady.containsAll(peers);
         return each(own.losses(), this::report)
                 .thenCompose(done -> due ? standbys(peers, steady).thenCompose(this::forget) : DONE);
     }

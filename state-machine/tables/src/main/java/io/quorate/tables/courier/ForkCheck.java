@@ -93,7 +93,7 @@ record ForkCheck(CountCheck shard, Receiver receiver, UUID origin, Position seen
 
     private CompletableFuture<Boolean> isPending(Position position) {
         Id before = new Id(position.id().revision(), position.id().position() - 1);
-        Cursor next = new Cursor(receiver.keys(), before, 1, 1, Optional.empty(), List.of());
+        Cursor next = new Cursor(receiver.keys(), before, 1, 1, Optional.empty());
         return shard.network()
                 .read(new Collect(List.of(next)).encode())
                 .thenApply(answer -> Collected.CODEC.decode(answer.value()).batches().stream()

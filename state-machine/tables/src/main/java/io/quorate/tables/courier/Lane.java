@@ -135,13 +135,7 @@ final class Lane {
 
     /** After a failure it asks for one message, so that a receiver which cannot take them logs little. */
     Cursor cursor() {
-        return new Cursor(
-                keys,
-                after,
-                maxBytes,
-                failures > 0 ? 1 : pace.limit(),
-                receiversLog(),
-                compared.map(CountCheck.Compared::channels).orElse(List.of()));
+        return new Cursor(keys, after, maxBytes, failures > 0 ? 1 : pace.limit(), receiversLog());
     }
 
     /**

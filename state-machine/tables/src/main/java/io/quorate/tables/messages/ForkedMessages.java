@@ -102,14 +102,11 @@ public final class ForkedMessages {
                         || !position.isAfter(confirmed)
                         || !position.id().isAfter(uncounted))
                 .reduce(Position.NONE, Position::max);
-        // The receiver's journal lacks what it has applied below feature level 13.
-        if (!channels.isEmpty() || uncounted.equals(Id.NONE)) {
-            UUID branch = branchOf(origin, own.lastSent(origin));
-            covered.forEach(message -> MessageQueue.relabel(transaction, message, branch));
-            // Under the old origin, the later messages would hide the undone ones from a receiver that goes back.
-            if (had.stream().anyMatch(position -> position.isAfter(common)) && hasEnded(origin, entry, transaction)) {
-                later.forEach(message -> MessageQueue.relabel(transaction, message, branch));
-            }
+        UUID branch = branchOf(origin, own.lastSent(origin));
+        covered.forEach(message -> MessageQueue.relabel(transaction, message, branch));
+        // Under the old origin, the later messages would hide the undone ones from a receiver that goes back.
+        if (had.stream().anyMatch(position -> position.isAfter(common)) && hasEnded(origin, entry, transaction)) {
+            later.forEach(message -> MessageQueue.relabel(transaction, message, branch));
         }
         return common;
     }
@@ -121,14 +118,10 @@ public final class ForkedMessages {
                 .isEmpty();
     }
 
-    /**
-     * Returns the origins that a sender would give to forked messages, each with the last message that it could get. The sender has those
-     * messages even if it has gone back to before it relabelled them.
-     */
-    public static Map<UUID, Position> branches(MessageLedger sender) {
+    /** Returns the origins that a sender would give to forked messages, each with its parent. */
+    public static Map<UUID, MessageLedger.Sent> branches(MessageLedger sender) {
         return sender.sent().stream()
-                .collect(Collectors.toMap(
-                        sent -> branchOf(sent.origin(), sent.last()), MessageLedger.Sent::last, Position::max));
+                .collect(Collectors.toMap(sent -> branchOf(sent.origin(), sent.last()), sent -> sent, (one, _) -> one));
     }
 
     /** The halves of a split derive the same origin, so the receiver takes each message from only one of them. */

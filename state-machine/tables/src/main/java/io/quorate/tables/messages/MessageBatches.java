@@ -62,7 +62,7 @@ final class MessageBatches {
         Batch batch(StateView view) {
             Optional<Tally> settled = cursor.receiver()
                     .filter(any -> !messages.isEmpty())
-                    .flatMap(log -> SenderChannels.lastDelivered(view, log, cursor.channels()));
+                    .flatMap(log -> SenderChannels.lastDelivered(view, log, cursor.keys()));
             return new Batch(messages, last, more, settled);
         }
     }

@@ -78,11 +78,7 @@ final class MessageMarks {
                     new MessageJournal.Row(sender, batch.keys(), transaction.wallClockMillis(entry), handled));
         });
         for (Tally more : SenderChannels.plus(List.of(), handled)) {
-            if (batch.sender().isPresent()) {
-                of(more.origin()).stream()
-                        .filter(mark -> mark.sender().isEmpty())
-                        .forEach(uncounted -> MessageJournal.APPLIED.beginAfter(transaction, uncounted.sentMillis()));
-            }
+            noteUncounted(batch, more);
             Optional<Mark> old = marks.find(more.origin(), batch.keys());
             Optional<Peer> sender = batch.sender().or(() -> old.flatMap(Mark::sender));
             List<Mark> now = new ArrayList<>(of(more.origin()));
@@ -96,6 +92,18 @@ final class MessageMarks {
                     sender.isPresent() ? more.routingKey() : Bytes.EMPTY,
                     Optional.empty()));
             put(more.origin(), now);
+        }
+    }
+
+    /** The journal lacks the messages that were not counted, which matters once their origin has counted ones too. */
+    private void noteUncounted(Deliver batch, Tally handledNow) {
+        boolean counted = batch.sender().isPresent();
+        for (Mark mark : of(handledNow.origin())) {
+            if (mark.sender().isPresent() != counted) {
+                MessageJournal.APPLIED.beginAfter(
+                        transaction,
+                        counted ? mark.sentMillis() : handledNow.last().sentMillis());
+            }
         }
     }
 
@@ -114,10 +122,19 @@ final class MessageMarks {
                                 .filter(message -> message.origin().equals(origin))
                                 .map(Position::of))
                 .reduce(Position::max);
-        before.ifPresent(last -> marks.find(origin, batch.keys())
-                .filter(mark -> mark.sender().isPresent() && mark.lastValid().isAfter(last))
-                .map(mark -> new Disown(origin, last, mark.lastValid(), sender.shard(), "", mark.count()))
-                .ifPresent(undone -> MessageLosses.undone(undone, entry, transaction)));
+        // A batch without a predecessor is its sender's first. Only the other half of a split may have sent earlier
+        // ones.
+        boolean isFirst = batch.before().isEmpty()
+                && marks.find(origin, batch.keys())
+                        .flatMap(Mark::sender)
+                        .filter(earlier -> earlier.shard().equals(sender.shard()))
+                        .isPresent();
+        before.or(() -> isFirst ? Optional.of(Position.NONE) : Optional.empty())
+                .ifPresent(last -> marks.find(origin, batch.keys())
+                        .filter(mark ->
+                                mark.sender().isPresent() && mark.lastValid().isAfter(last))
+                        .map(mark -> new Disown(origin, last, mark.lastValid(), sender.shard(), "", mark.count()))
+                        .ifPresent(undone -> MessageLosses.undone(undone, entry, transaction)));
     }
 
     /** Records undone messages, unless the marks have changed since the courier read them. */

@@ -23,12 +23,13 @@ import java.util.UUID;
 public final class RouteAudit {
     private final Map<ShardId, MessageLedger> route;
     private final Map<UUID, Position> lastSent = new HashMap<>();
+    private final Map<UUID, MessageLedger.Sent> parents = new HashMap<>();
 
     private RouteAudit(Map<ShardId, MessageLedger> route) {
         this.route = route;
         for (MessageLedger ledger : route.values()) {
             ledger.sent().forEach(sent -> lastSent.merge(sent.origin(), sent.last(), Position::max));
-            ForkedMessages.branches(ledger).forEach((branch, last) -> lastSent.merge(branch, last, Position::max));
+            parents.putAll(ForkedMessages.branches(ledger));
         }
     }
 
@@ -53,7 +54,7 @@ public final class RouteAudit {
 
     private List<Imbalance.Undone> undoneAt(ShardId receiver, MessageLedger ledger) {
         return ledger.marks().stream()
-                .flatMap(origin -> undone(receiver, origin).stream())
+                .flatMap(origin -> undone(receiver, origin, lastSent(origin.origin(), ledger)).stream())
                 .toList();
     }
 
@@ -93,8 +94,19 @@ public final class RouteAudit {
         return found;
     }
 
-    private Optional<Imbalance.Undone> undone(ShardId receiver, OriginMarks of) {
-        Position sent = lastSent.getOrDefault(of.origin(), Position.NONE);
+    /** A sender that has gone back to before it relabelled some messages does so again, if the receiver still has the other history. */
+    private Position lastSent(UUID origin, MessageLedger receiver) {
+        return Optional.ofNullable(parents.get(origin))
+                .filter(parent -> receiver.marks().stream()
+                        .filter(of -> of.origin().equals(parent.origin()))
+                        .flatMap(of -> of.marks().stream())
+                        .anyMatch(mark -> mark.named().isPresent()))
+                .map(MessageLedger.Sent::last)
+                .orElse(Position.NONE)
+                .max(lastSent.getOrDefault(origin, Position.NONE));
+    }
+
+    private Optional<Imbalance.Undone> undone(ShardId receiver, OriginMarks of, Position sent) {
         List<Mark> ahead = of.marks().stream()
                 .filter(mark -> mark.sender().isPresent() && mark.lastValid().isAfter(sent))
                 .sorted(Comparator.comparing(Mark::position))

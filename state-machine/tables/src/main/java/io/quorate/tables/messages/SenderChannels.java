@@ -2,6 +2,7 @@ package io.quorate.tables.messages;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
@@ -60,11 +61,13 @@ public final class SenderChannels {
         transaction.put(key(channel.receiver().log(), channel.keys()), Channel.CODEC.encode(channel));
     }
 
-    /** Returns the last message that has left the queue through some channels to one log. */
-    static Optional<Tally> lastDelivered(StateView view, UUID log, List<Bytes> channels) {
-        return channels.stream()
-                .flatMap(keys -> view.get(key(log, keys)).stream())
-                .flatMap(row -> Channel.CODEC.decode(row).delivered().stream())
+    /** Returns the last message that has left the queue for a receiver, or for its parent before a split. */
+    static Optional<Tally> lastDelivered(StateView view, UUID log, Bytes keys) {
+        List<Channel> toLog = new ArrayList<>();
+        view.scanPrefix(LedgerKeys.of(LedgerKeys.CHANNELS, log), (_, row) -> toLog.add(Channel.CODEC.decode(row)));
+        return toLog.stream()
+                .filter(channel -> channel.keys().equals(keys) || MessageSender.overlap(channel.keys(), keys))
+                .flatMap(channel -> channel.delivered().stream())
                 .max(Comparator.comparing(tally -> tally.last().id()));
     }
 

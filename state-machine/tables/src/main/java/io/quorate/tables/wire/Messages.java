@@ -138,10 +138,8 @@ public final class Messages {
     /**
      * @param maxBytes of one batch, which has at least one message if any is found
      * @param receiver its log, if it counts
-     * @param channels the keys that it has now, and those that it had before its splits
      */
-    public record Cursor(
-            Bytes keys, Id after, int maxBytes, int maxMessages, Optional<UUID> receiver, List<Bytes> channels) {}
+    public record Cursor(Bytes keys, Id after, int maxBytes, int maxMessages, Optional<UUID> receiver) {}
 
     /** The receivers that get no more messages, as the last {@link Settle} has said. */
     public record Limits(List<Bytes> stalled, List<Blocked> blocked) {
