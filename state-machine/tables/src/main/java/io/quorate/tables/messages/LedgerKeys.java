@@ -16,7 +16,8 @@ import java.util.UUID;
  * (6, "refused", request)      the number and the size of the refused messages
  * (6, "loss", id)              messages that are undone or missing
  * (6, "journal", "sent")       the extent of a journal; the other one is "applied"
- * (6, "rewind", log, origin, keys)  between the steps of a rewind, the last message found that the receiver still has
+ * (6, "rewind", log, origin, keys)
+ *                              between the steps of a rewind, the last message that the receiver still has
  * </pre>
  */
 public final class LedgerKeys {

@@ -122,8 +122,7 @@ final class MessageMarks {
                                 .filter(message -> message.origin().equals(origin))
                                 .map(Position::of))
                 .reduce(Position::max);
-        // A batch without a predecessor is its sender's first. Only the other half of a split may have sent earlier
-        // ones.
+        // A batch without a predecessor is its sender's first. Earlier ones can only be from its sibling.
         boolean isFirst = batch.before().isEmpty()
                 && marks.find(origin, batch.keys())
                         .flatMap(Mark::sender)
