@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.tests.simulation.PatchedBuild.Patch;
 import java.nio.file.Path;
-import java.util.Set;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,11 +20,8 @@ class PlantedMessageBugsTest {
 
     private static final String RECOVERY = "afterARecoveryWithUncommittedEntriesEachMessageIsAppliedOnceOrIsListed";
 
-    /** The other tests are in {@code GoingBackTest}. */
-    private static final Set<String> OF_DELIVERY_TEST = Set.of(
-            RANDOM,
-            "aSenderThatStartsOnAnOldImageOfItsDiskLosesNoNewMessage",
-            "aKeyThatMovesToAnotherReceiverGetsItsOlderMessages");
+    private static final List<String> TEST_CLASSES =
+            List.of("MessageDeliveryTest", "GoingBackTest", "ForkedMessagesTest");
 
     enum PlantedBug {
         A_REPEAT_IS_APPLIED(RANDOM, "messages.MessageReceiver", "!marks.isRepeat(message, routingKey)", "true"),
@@ -57,7 +55,7 @@ class PlantedMessageBugsTest {
                 "!first && last.isAfter(sent)",
                 "!first"),
         A_LATER_MESSAGE_KEEPS_ITS_ORIGIN(
-                "keptMessagesThatAreSentAgainHideNoUndoneOnes",
+                "keptMessagesHideNoUndoneOnesFromAReceiverThatGoesBackDuringTheRepair",
                 "messages.ForkedMessages",
                 "later.add(message);",
                 "later.clear();"),
@@ -106,11 +104,21 @@ class PlantedMessageBugsTest {
         }
     }
 
+    private static String classOf(String method) throws ClassNotFoundException {
+        for (String simpleName : TEST_CLASSES) {
+            Class<?> type = Class.forName("io.quorate.tests.tables." + simpleName);
+            if (Stream.of(type.getDeclaredMethods())
+                    .anyMatch(each -> each.getName().equals(method))) {
+                return type.getName();
+            }
+        }
+        throw new IllegalArgumentException("no test is named " + method);
+    }
+
     @ParameterizedTest
     @EnumSource
     void theSimulationFailsWithTheBug(PlantedBug bug, @TempDir Path directory) throws Exception {
-        String test = OF_DELIVERY_TEST.contains(bug.test) ? "MessageDeliveryTest" : "GoingBackTest";
-        PatchedTestRun run = new PatchedTestRun("tests", "io.quorate.tests.tables." + test);
+        PatchedTestRun run = new PatchedTestRun("tests", classOf(bug.test));
         assertThat(run.failureOf(bug.test, bug.patch, directory)).containsPattern("Assertion(Failed)?Error");
     }
 

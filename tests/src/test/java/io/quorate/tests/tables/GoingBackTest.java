@@ -4,147 +4,32 @@ import static io.quorate.tests.tables.ForkableRoute.A;
 import static io.quorate.tests.tables.ForkableRoute.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.tables.Request;
-import io.quorate.tables.Schema;
-import io.quorate.tables.Table;
 import io.quorate.tables.TableApplication;
-import io.quorate.tables.codec.Codecs;
-import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.messages.Imbalance;
-import io.quorate.tables.wire.Counts.Loss;
 import io.quorate.tables.wire.Counts.Tally;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Messages.AdvanceLoss;
 import io.quorate.tables.wire.Messages.Hold;
 import io.quorate.tables.wire.Messages.LossStep;
-import io.quorate.tables.wire.Messages.Message;
-import io.quorate.tables.wire.Messages.ReadLost;
 import io.quorate.tables.wire.Messages.Release;
-import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.VersionSupport;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One shard of a route goes back in time while messages flow. */
-class GoingBackTest {
-    private static final List<String> PEOPLE = List.of("ann", "bob", "eve", "ida", "max", "pia", "uma", "zoe");
-
-    record Key(String to, long number) {}
-
-    record Letter(String to, long number, String text) {}
-
-    sealed interface Call<R> extends Request<R> {}
-
-    record Post(String from, String to, String text) implements Call<Void> {}
-
-    record Arrive(String to, String text) implements Call<Void> {}
-
-    private static final Table<Key, Letter> LETTERS = Table.of("letters", Key.class, Letter.class);
-    private static final Schema SCHEMA = schema(List::of);
-
-    /** @param letters what a post sends */
-    private static Schema schema(Function<String, List<String>> letters) {
-        return Schema.builder("post", Call.class)
-                .table(LETTERS)
-                .command(Post.class, (it, state) -> {
-                    letters.apply(it.text()).forEach(text -> state.send(new Arrive(it.to(), text)));
-                    return null;
-                })
-                .message(Arrive.class, (it, state) -> {
-                    state.insert(LETTERS, new Letter(it.to(), state.revision(), it.text()));
-                    return null;
-                })
-                .build();
-    }
-
-    private ForkableRoute route = new ForkableRoute(SCHEMA);
-    private int posted;
-
-    private void post(String from, String to) {
-        String text = from + " to " + to + " " + (100_000 + posted++);
-        route.call(from, new Post(from, to, text));
-        route.ownerOf(from).notes.add(text);
-    }
-
-    private void postAndDeliver(int count) {
-        IntStream.range(0, count).forEach(i -> post("ann", "zoe"));
-        route.settle();
-    }
-
-    private void goBack(ShardId name, ForkableShard earlier) {
-        route.serve(name, earlier.restored(++route.nowMillis));
-    }
-
-    /** The letters whose sending is part of the present histories. */
-    private Set<String> sent() {
-        return route.shards.values().stream()
-                .flatMap(shard -> shard.notes.stream())
-                .collect(Collectors.toSet());
-    }
-
-    private List<String> received() {
-        List<String> texts = new ArrayList<>();
-        Bytes prefix = new TupleWriter().integer(1).toBytes();
-        route.shards
-                .values()
-                .forEach(shard -> shard.scanPrefix(prefix, (key, row) -> {
-                    Letter letter = Codecs.NEWEST.of(Letter.class).decode(row);
-                    return !shard.owns(Bytes.utf8(letter.to())) || texts.add(letter.text());
-                }));
-        return texts;
-    }
-
-    private Set<String> listed() {
-        Set<String> texts = new TreeSet<>();
-        route.shards
-                .values()
-                .forEach(shard -> shard.ledger()
-                        .losses()
-                        .forEach(loss -> RawPage.CODEC
-                                .decode(shard.query(new ReadLost(loss.id(), Optional.empty()).encode()))
-                                .rows()
-                                .forEach(row -> texts.add(((Arrive) SCHEMA.decode(Message.CODEC
-                                                        .decode(row.row())
-                                                        .request())
-                                                .orElseThrow())
-                                        .text()))));
-        return texts;
-    }
-
-    private void checkExact(String what) {
-        List<String> received = received();
-        Set<String> listed = listed();
-        Set<String> expected = new TreeSet<>(sent());
-        assertThat(listed).as(what).noneMatch(expected::contains);
-        expected.addAll(listed);
-        assertThat(received.stream().filter(text -> !expected.remove(text)))
-                .as(what + ", neither sent nor listed, or repeated")
-                .isEmpty();
-        assertThat(expected).as(what + ", not applied").isEmpty();
-        received.stream()
-                .collect(Collectors.groupingBy(text -> text.substring(0, text.lastIndexOf(' '))))
-                .values()
-                .forEach(ofPair -> assertThat(ofPair).as(what).isSorted());
-        assertThat(route.audit()).as(what).isEmpty();
-    }
-
+class GoingBackTest extends PostalRouteFixture {
     @Test
     void afterShardsGoBackEachMessageIsAppliedOnceOrIsListed() {
         long first = Long.getLong("quorate.seed", 0);
@@ -158,31 +43,6 @@ class GoingBackTest {
             }
             route.settle();
             checkExact("seed " + seed);
-        }
-    }
-
-    private void act(SplittableRandom random, Map<ShardId, List<ForkableShard>> pasts) {
-        ShardId name = List.copyOf(route.shards.keySet()).get(random.nextInt(route.shards.size()));
-        ForkableShard shard = route.shards.get(name);
-        List<ForkableShard> past = pasts.computeIfAbsent(name, any -> new ArrayList<>(List.of(shard.image())));
-        int choice = random.nextInt(1000);
-        route.nowMillis += random.nextInt(20);
-        if (choice < 100) {
-            post(PEOPLE.get(random.nextInt(PEOPLE.size())), PEOPLE.get(random.nextInt(PEOPLE.size())));
-        } else if (choice < 130) {
-            past.add(shard.image());
-        } else if (choice < 138) {
-            past.subList(1 + Math.max(0, past.size() - 1 - random.nextInt(3)), past.size())
-                    .clear();
-            goBack(name, past.get(past.size() - 1));
-        } else if (choice < 145) {
-            route.serve(name, shard);
-        } else if (choice < 147 && List.of(A, B).contains(name)) {
-            route.split(name, name.equals(A) ? "d" : "t");
-        } else if (choice < 600) {
-            route.links.get(name).step();
-        } else if (!route.underWay.isEmpty()) {
-            route.underWay.remove(random.nextInt(route.underWay.size())).run();
         }
     }
 
@@ -271,22 +131,6 @@ class GoingBackTest {
     }
 
     @Test
-    void aRecoveryAfterARollingUpgradeDeliversWhatItKeeps() {
-        route.shards.get(B).level = VersionSupport.OUTCOMES;
-        postAndDeliver(1);
-        route.shards.get(B).level = VersionSupport.SERVICES;
-        route.settle();
-        ForkableShard survivor = route.shards.get(A).image();
-        postUncommitted(survivor, "bob", "zoe");
-        route.nowMillis++;
-        postAndDeliver(2);
-        goBack(A, survivor);
-        route.settle();
-
-        checkExact("after the recovery");
-    }
-
-    @Test
     void anImageFromBeforeTheFirstMessageToAReceiverHidesNoUndoneOnes() {
         post("ann", "bob");
         ForkableShard image = route.shards.get(A).image();
@@ -298,14 +142,6 @@ class GoingBackTest {
 
         assertThat(listed()).hasSize(4);
         checkExact("after the image");
-    }
-
-    private void stepAlone(ShardId name) {
-        route.nowMillis++;
-        route.links.get(name).step();
-        while (!route.underWay.isEmpty()) {
-            route.underWay.removeFirst().run();
-        }
     }
 
     @Test
@@ -341,257 +177,6 @@ class GoingBackTest {
 
         route.runFor(Duration.ofSeconds(50));
         assertThat(commands).hasSize(2).hasOnlyElementsOfType(Messages.Forget.class);
-    }
-
-    @Test
-    void anIdleLaneFindsAReceiverThatHasGoneBackToBeforeTheRepairOfAFork() {
-        postAndDeliver(3);
-        ForkableShard survivor = route.shards.get(A).image();
-        postAndDeliver(4);
-        postUncommitted(survivor, "ann", "bob");
-        goBack(A, survivor);
-        ForkableShard receiver = route.shards.get(B).image();
-        route.settle();
-        goBack(B, receiver);
-        route.settle();
-
-        assertThat(listed()).hasSize(4);
-        checkExact("after both have gone back");
-    }
-
-    @Test
-    void aSenderThatGoesBackToBeforeTheRepairOfAForkStillHasItsMessages() {
-        postAndDeliver(3);
-        ForkableShard survivor = route.shards.get(A).image();
-        postUncommitted(survivor, "bob", "zoe");
-        route.nowMillis++;
-        postAndDeliver(4);
-        goBack(A, survivor);
-        route.settle();
-        goBack(A, survivor);
-        route.nowMillis += 5000;
-        stepAlone(B);
-        route.settle();
-
-        assertThat(listed()).hasSize(4);
-        checkExact("after the second recovery");
-    }
-
-    @Test
-    void keptMessagesThatAreSentAgainHideNoUndoneOnes() {
-        postAndDeliver(3);
-        ForkableShard survivor = route.shards.get(A).image();
-        postUncommitted(survivor, "bob", "zoe");
-        route.nowMillis++;
-        postAndDeliver(4);
-        postUncommitted(survivor, "bob", "zoe");
-        goBack(A, survivor);
-        ForkableShard receiver = route.shards.get(B).image();
-        route.settle();
-        goBack(B, receiver);
-        postAndDeliver(1);
-
-        assertThat(listed()).hasSize(4);
-        checkExact("after both have gone back");
-    }
-
-    @Test
-    void aKeptMessageThatArrivesUnderBothOriginsIsListedOnce() {
-        postAndDeliver(3);
-        ForkableShard receiver = route.shards.get(B).image();
-        ForkableShard survivor = route.shards.get(A).image();
-        postUncommitted(survivor, "bob", "zoe");
-        route.nowMillis++;
-        postAndDeliver(4);
-        goBack(A, survivor);
-        route.settle();
-        goBack(B, receiver);
-        route.settle();
-        goBack(A, survivor);
-        route.settle();
-
-        assertThat(received()).hasSize(3 + 2);
-        assertThat(listed()).containsExactly(survivor.notes.getLast());
-    }
-
-    @Test
-    void aRecoveryAfterDaysStillFindsTheReceiversJournal() {
-        postAndDeliver(3);
-        ForkableShard survivor = route.shards.get(A).image();
-        postUncommitted(survivor, "ann", "zoe");
-        route.nowMillis++;
-        IntStream.range(0, 2).forEach(i -> post("bob", "zoe"));
-        route.settle();
-        route.down.add(A);
-        route.nowMillis += Duration.ofDays(3).toMillis();
-        route.settle();
-        route.down.clear();
-        goBack(A, survivor);
-        route.settle();
-
-        assertThat(listed()).hasSize(2);
-        checkExact("after the recovery");
-    }
-
-    /** Posts to a copy of a shard, as to a leader whose entries are never committed. */
-    private void postUncommitted(ForkableShard survivor, String from, String to) {
-        String text = from + " to " + to + " " + (100_000 + posted++);
-        survivor.append(SCHEMA.encode(new Post(from, to, text)), ++route.nowMillis);
-        survivor.notes.add(text);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theUncommittedMessagesThatARecoveryKeepsAreNotTakenForRepeats(boolean splitFirst) {
-        postAndDeliver(3);
-        post("ann", "zoe");
-        ForkableShard survivor = route.shards.get(A).image();
-        postUncommitted(survivor, "ann", "zoe");
-        postUncommitted(survivor, "ann", "zoe");
-        route.nowMillis++;
-        postAndDeliver(10);
-        goBack(A, survivor);
-        if (splitFirst) {
-            route.split(A, "d");
-        }
-        route.settle();
-
-        assertThat(listed()).hasSize(10);
-        assertThat(received()).hasSize(4 + 10 + 2).doesNotHaveDuplicates().containsAll(sent());
-        assertThat(route.audit()).isEmpty();
-    }
-
-    @Test
-    void undoneMessagesAreListedAlthoughAnUncommittedOneIsYounger() {
-        postAndDeliver(3);
-        ForkableShard survivor = route.shards.get(A).image();
-        postAndDeliver(10);
-        postUncommitted(survivor, "ann", "bob");
-        goBack(A, survivor);
-        route.settle();
-
-        assertThat(listed()).hasSize(10);
-        checkExact("after the recovery");
-    }
-
-    @Test
-    void aLongQueueOfAppliedMessagesIsNotAppliedAgainAfterItsSenderGoesBack() {
-        IntStream.range(0, 2500).forEach(i -> post("ann", "zoe"));
-        ForkableShard survivor = route.shards.get(A).image();
-        postUncommitted(survivor, "ann", "zoe");
-        route.nowMillis++;
-        postAndDeliver(1);
-        goBack(A, survivor);
-        route.settle();
-
-        assertThat(listed()).hasSize(1);
-        assertThat(received()).hasSize(2502).doesNotHaveDuplicates();
-    }
-
-    @Test
-    void anUncommittedMessageIsDeliveredAlthoughManyUndoneOnesAreOlder() {
-        postAndDeliver(1);
-        ForkableShard survivor = route.shards.get(A).image();
-        postAndDeliver(1100);
-        postUncommitted(survivor, "ann", "zoe");
-        route.nowMillis++;
-        postAndDeliver(1);
-        goBack(A, survivor);
-        route.settle();
-
-        assertThat(received()).hasSize(1103).containsAll(sent());
-        assertThat(route.shards.get(B).ledger().losses().stream()
-                        .mapToLong(Loss::listed)
-                        .sum())
-                .isEqualTo(1101);
-    }
-
-    /** Takes the owner of "ann" to a survivor that lacks some committed entries, and has others in their place. */
-    private void recoverWithUncommittedEntries(SplittableRandom random) {
-        ForkableShard lost = route.ownerOf("ann");
-        ForkableShard survivor = lost.image();
-        for (int i = random.nextInt(1, 20); i > 0; i--) {
-            route.nowMillis++;
-            if (random.nextInt(3) == 0) {
-                postUncommitted(survivor, "ann", PEOPLE.get(random.nextInt(PEOPLE.size())));
-            } else {
-                post("bob", PEOPLE.get(random.nextInt(PEOPLE.size())));
-            }
-            route.runFor(Duration.ofMillis(random.nextInt(60)));
-        }
-        List.copyOf(route.shards.keySet()).stream()
-                .filter(name -> route.shards.get(name) == lost)
-                .forEach(name -> goBack(name, survivor));
-    }
-
-    /** What follows a recovery. */
-    enum Sequel {
-        THE_RECEIVER_GOES_BACK_TO_BEFORE_THE_REPAIR,
-        THE_RECEIVER_GOES_BACK_TO_BEFORE_THE_FORK,
-        THE_SENDER_GOES_BACK_TO_BEFORE_THE_REPAIR,
-        THE_SENDER_GOES_BACK_TO_BEFORE_THE_FORK,
-        BOTH_GO_BACK_TO_BEFORE_THE_REPAIR,
-        THE_RECEIVER_SPLITS,
-        THE_SENDER_SPLITS,
-        ANOTHER_RECOVERY
-    }
-
-    @Test
-    void whateverFollowsARecoveryEachMessageIsAppliedOnceOrIsListed() {
-        EnumSet.allOf(Sequel.class).forEach(this::checkRecoveriesFollowedBy);
-    }
-
-    private void checkRecoveriesFollowedBy(Sequel sequel) {
-        long first = Long.getLong("quorate.seed", 0);
-        for (long seed = first; seed < first + Long.getLong("quorate.seeds", 12); seed++) {
-            posted = 0;
-            route = new ForkableRoute(SCHEMA);
-            SplittableRandom random = new SplittableRandom(seed);
-            postAndDeliver(random.nextInt(4));
-            ForkableShard oldSender = route.shards.get(A).image();
-            ForkableShard oldReceiver = route.shards.get(B).image();
-            recoverWithUncommittedEntries(random);
-            ForkableShard sender = route.shards.get(A).image();
-            ForkableShard receiver = route.shards.get(B).image();
-            route.runFor(Duration.ofMillis(random.nextBoolean() ? 8000 : random.nextInt(100)));
-            switch (sequel) {
-                case THE_RECEIVER_GOES_BACK_TO_BEFORE_THE_REPAIR -> goBack(B, receiver);
-                case THE_RECEIVER_GOES_BACK_TO_BEFORE_THE_FORK -> goBack(B, oldReceiver);
-                case THE_SENDER_GOES_BACK_TO_BEFORE_THE_REPAIR -> goBack(A, sender);
-                case THE_SENDER_GOES_BACK_TO_BEFORE_THE_FORK -> goBack(A, oldSender);
-                case BOTH_GO_BACK_TO_BEFORE_THE_REPAIR -> {
-                    goBack(A, sender);
-                    goBack(B, receiver);
-                }
-                case THE_RECEIVER_SPLITS -> route.split(B, "t");
-                case THE_SENDER_SPLITS -> route.split(A, "d");
-                case ANOTHER_RECOVERY -> recoverWithUncommittedEntries(random);
-            }
-            postAndDeliver(random.nextInt(3));
-            checkExact(sequel + ", seed " + seed);
-
-            List<Messages.Request> commands = new ArrayList<>();
-            route.beforeCommit = commands::add;
-            route.settle();
-            assertThat(commands)
-                    .as("the commands of a repaired route, seed " + seed)
-                    .isEmpty();
-        }
-    }
-
-    @Test
-    void afterARecoveryWithUncommittedEntriesEachMessageIsAppliedOnceOrIsListed() {
-        long first = Long.getLong("quorate.seed", 0);
-        for (long seed = first; seed < first + Long.getLong("quorate.seeds", 12); seed++) {
-            posted = 0;
-            route = new ForkableRoute(SCHEMA);
-            SplittableRandom random = new SplittableRandom(seed);
-            Map<ShardId, List<ForkableShard>> pasts = new HashMap<>();
-            IntStream.range(0, 300).forEach(i -> act(random, pasts));
-            recoverWithUncommittedEntries(random);
-            route.settle();
-            checkExact("seed " + seed);
-        }
     }
 
     @ParameterizedTest
