@@ -53,7 +53,7 @@
 
   <properties>
     <!-- The version, in its one place. The build reports it even if -Drevision gives the artifacts another one. -->
-    <quorate.release>0.9.0</quorate.release>
+    <quorate.release>0.10.0</quorate.release>
     <revision>${quorate.release}</revision>
     <!-- The project's home, which Maven Central requires. Whoever publishes a release passes the real one. -->
     <quorate.url>https://quorate.example</quorate.url>

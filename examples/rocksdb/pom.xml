@@ -10,7 +10,7 @@
   <description>A replicated RocksDB database on Quorate</description>
 
   <properties>
-    <quorate.version>0.9.0</quorate.version>
+    <quorate.version>0.10.0</quorate.version>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>

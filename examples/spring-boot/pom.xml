@@ -10,7 +10,7 @@
   <description>A Spring Boot service whose objects Quorate replicates</description>
 
   <properties>
-    <quorate.version>0.9.0</quorate.version>
+    <quorate.version>0.10.0</quorate.version>
     <spring-boot.version>4.2.1</spring-boot.version>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <maven.compiler.release>25</maven.compiler.release>

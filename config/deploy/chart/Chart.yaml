@@ -1,5 +1,5 @@
 apiVersion: v2
 name: quorate
 description: A Quorate cluster with mutual TLS and roles, which forms by itself. Install one in each namespace.
-version: 0.9.0
-appVersion: 0.9.0
+version: 0.10.0
+appVersion: 0.10.0

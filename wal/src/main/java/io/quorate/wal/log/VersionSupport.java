@@ -64,8 +64,11 @@ public record VersionSupport(VersionRange featureLevels, VersionRange applyVersi
     /** From this feature level on, shards count and keep the messages that they exchange, and a handler's exception is a refusal. */
     public static final int SERVICES = 13;
 
+    /** The level of release 0.10. The table in {@code docs/internals/earlier-releases.md} lists what it adds. */
+    public static final int SAFE_DEFAULTS = 14;
+
     /** Feature levels of this build: what may lie in a log, beside what the application puts there. */
-    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, SERVICES);
+    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, SAFE_DEFAULTS);
 
     public VersionSupport {
         Objects.requireNonNull(featureLevels, "featureLevels");
