@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that follow the manual of the last release still compile and link. {@link ApiSignatures} wrote the baseline. */
 class ApiCompatibilityTest {
-    static final Path BASELINE = Path.of("src/test/api/491cf1a4.jar");
+    static final Path BASELINE = Path.of("src/test/api/f9362398.jar");
     private static final String BYTES = "io.quorate.wal.log.Bytes";
     private static final String APPLICATION = "io.quorate.statemachine.app.Application";
     private static final String TABLE_CLIENT = "io.quorate.tables.TableClient";

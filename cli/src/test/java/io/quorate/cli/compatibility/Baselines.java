@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 final class Baselines {
     static final Path DIRECTORY = Path.of("..", "cli", "src", "test", "compatibility");
 
-    /** The commit of the last release, 0.8. Only its interface and its nodes are guarded; the data of every release is. */
-    static final String RELEASE = "491cf1a4";
+    /** The commit of the last release, 0.9. Only its interface and its nodes are guarded; the data of every release is. */
+    static final String RELEASE = "f9362398";
 
     private Baselines() {}
 

@@ -1,7 +1,6 @@
 package io.quorate.wal.stripe;
 
 import io.quorate.topology.NodeId;
-import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Lsn;
 import java.util.Objects;
 
@@ -12,7 +11,6 @@ import java.util.Objects;
  * @param epoch LSN of the entry that put them there: no two places of a shard's objects ever have the same node and epoch, so that what an
  *     old writer or an old disk holds is told from what counts
  */
-@Stable
 public record Place(NodeId node, Lsn epoch) {
     public Place {
         Objects.requireNonNull(node, "node");

@@ -1,7 +1,5 @@
 package io.quorate.statemachine.store;
 
-import io.quorate.topology.api.Internal;
-import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
@@ -14,22 +12,18 @@ import java.util.function.BinaryOperator;
  * @param sha256 64 hexadecimal digits
  * @param keys number of keys
  */
-@Stable
 public record StateDigest(Position position, String sha256, long keys) {
     /** Reads the whole snapshot. */
-    @Internal
     public static StateDigest of(StateSnapshot snapshot) {
         return of(snapshot, Keyspace.USER);
     }
 
     /** The same of another keyspace. */
-    @Internal
     public static StateDigest of(StateSnapshot snapshot, Keyspace keyspace) {
         return of(snapshot, keyspace, (key, value) -> value);
     }
 
     /** The same of the part of each value that replicas must agree on. */
-    @Internal
     public static StateDigest of(StateSnapshot snapshot, Keyspace keyspace, BinaryOperator<Bytes> comparedValues) {
         RowDigest digest = new RowDigest();
         long[] keys = {0};
