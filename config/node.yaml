@@ -112,10 +112,10 @@ http: 127.0.0.1:7101
 #   key: n1.key            # PEM (PKCS#8, PKCS#1 or SEC1), not encrypted
 #   ca: ca.crt             # PEM, who signs the certificates of others
 #   mutual: true           # others must show a certificate, too; false only with listen on the loopback interface, or
-#   allowAnybody: false    # true: without certificates whoever reaches this node may administer the cluster, and act as a node
+#   allowAnybody: false    # true: listen on any address without an accessFile; every caller that TLS admits may then do everything
 
 # File that gives roles (reader, writer, operator, node) to certificates and tokens; 'quorate certs init' writes one. It needs mutual
-# TLS, and changes to it apply without a restart. Without it, every certificate may do everything.
+# TLS, and changes to it apply without a restart. A node that listens beyond the loopback interface needs it, or tls.allowAnybody.
 # accessFile: access.yaml
 
 # What a shard takes before it refuses; shown are the defaults of preset lan.

@@ -80,12 +80,15 @@ public final class ConfigFile {
         Optional<TlsFiles> tls = tlsSection.flatMap(this::tls);
         Function<String, ListenAddress> address =
                 tlsSection.isPresent() ? ConfigFile::bindable : text -> DaemonConfig.requireLoopback(bindable(text));
-        boolean open = tls.filter(files -> !files.mutual()).isPresent() && !allowAnybody;
+        boolean hasRoles = root.names().contains("accessFile");
+        Optional<TlsFiles> open = tls.filter(files -> !allowAnybody && !(files.mutual() && hasRoles));
         Optional<NodeId> node = root.required("node", "the name of this node, for example n1", NodeId::new);
         Optional<ListenAddress> listen = root.required(
                 "listen",
                 "host:port for other nodes and clients, for example 127.0.0.1:7001",
-                orUrl(root, open ? text -> DaemonConfig.requireMutual(bindable(text)) : address));
+                orUrl(
+                        root,
+                        open.isPresent() ? text -> DaemonConfig.requireRoles(bindable(text), open.get()) : address));
         Optional<ListenAddress> advertise = advertise(root, listen);
         List<String> seeds = root.list("seeds", orUrl(root, ConfigFile::seed).andThen(ListenAddress::toString));
         Optional<BootstrapPlan> bootstrap = root.section("bootstrap")

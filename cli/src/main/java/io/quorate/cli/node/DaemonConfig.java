@@ -30,7 +30,7 @@ import java.util.Optional;
  * @param probes where it serves health checks to callers without a certificate, if it does
  * @param preset timings and sizes
  * @param tls for every port; without it all of them are on the loopback interface
- * @param allowAnybody with TLS that is not mutual, whether the node may listen beyond the loopback interface all the same
+ * @param allowAnybody whether a node with TLS may listen beyond the loopback interface without an access file
  * @param accessFile the roles of certificates and tokens; without it, every caller may do everything
  * @param limits of a shard
  * @param checkpoints of a shard
@@ -124,8 +124,8 @@ public record DaemonConfig(
         if (tls.isEmpty()) {
             requireLoopback(listen);
             http.ifPresent(DaemonConfig::requireLoopback);
-        } else if (!tls.get().mutual() && !allowAnybody) {
-            requireMutual(listen);
+        } else if (accessFile.isEmpty() && !allowAnybody) {
+            requireRoles(listen, tls.get());
         }
         requireReachable(advertise);
         if (limits.entryBytes() > preset.mostEntryBytes()) {
@@ -133,17 +133,29 @@ public record DaemonConfig(
         }
     }
 
-    /** True if any caller may administer it, and beyond this machine. */
+    /** True if any caller that TLS admits may administer it, and beyond this machine. */
     boolean servesAnybody() {
-        return tls.isPresent() && !tls.get().mutual() && !listen.isLoopback();
+        return tls.isPresent() && accessFile.isEmpty() && !listen.isLoopback();
     }
 
-    /** Refuses an address beyond the loopback interface where callers prove nothing, saying why. */
-    static ListenAddress requireMutual(ListenAddress address) {
+    /** Returns the warning for a node that {@link #servesAnybody}. */
+    String openPortWarning() {
+        return "whoever reaches " + listen + (tls.orElseThrow().mutual() ? " with a certificate of the CA" : "")
+                + " may administer the cluster and speak as one of its nodes: 'tls.allowAnybody' is set";
+    }
+
+    /** Refuses an address beyond the loopback interface for a node that has TLS but no access file, saying why. */
+    static ListenAddress requireRoles(ListenAddress address, TlsFiles tls) {
+        if (!address.isLoopback() && tls.mutual()) {
+            throw new IllegalArgumentException(
+                    address + " can be reached from other machines, and without an 'accessFile'"
+                            + " any certificate of the CA may administer the cluster and act as one of its nodes: set 'accessFile',"
+                            + " listen on 127.0.0.1, or say 'tls.allowAnybody: true' if the CA signs only for trusted callers");
+        }
         if (!address.isLoopback()) {
             throw new IllegalArgumentException(
                     address + " can be reached from other machines, and with 'tls.mutual: false'"
-                            + " any caller may administer the cluster and speak as one of its nodes: leave out 'tls.mutual',"
+                            + " any caller may administer the cluster and speak as one of its nodes: leave out 'tls.mutual' and set 'accessFile',"
                             + " listen on 127.0.0.1, or say 'tls.allowAnybody: true' if the network admits only trusted callers");
         }
         return address;

@@ -100,10 +100,7 @@ public final class NodeDaemon implements AutoCloseable {
             NodeModules.attach(server.node(), new DaemonSupport(SettingsInForce.lines(config), LogSetup.nodeLog()));
             NodeOutputs.attach(server, config.dataDirectory());
             if (config.servesAnybody()) {
-                log.warn(
-                        "[{}] whoever reaches {} may administer the cluster and speak as one of its nodes: 'tls.allowAnybody' is set",
-                        config.node(),
-                        config.listen());
+                log.warn("[{}] {}", config.node(), config.openPortWarning());
             }
             return new NodeDaemon(config, server, jars);
         } catch (RuntimeException | Error e) {

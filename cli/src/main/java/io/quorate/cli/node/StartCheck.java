@@ -30,7 +30,7 @@ public final class StartCheck {
             TlsManagers.expiryWarnings(files, Instant.now()).forEach(found::warn);
         });
         if (config.servesAnybody()) {
-            found.warn("whoever reaches " + config.listen() + " may administer the cluster: 'tls.allowAnybody' is set");
+            found.warn(config.openPortWarning());
         }
         found.places("archivePlaces", config.archivePlaces().orElse(List.of()));
         found.places("backupPlaces", config.backupPlaces());

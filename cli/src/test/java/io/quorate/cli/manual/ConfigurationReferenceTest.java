@@ -59,6 +59,7 @@ class ConfigurationReferenceTest {
     static void makeCertificates() throws Exception {
         Path tls = Files.createDirectory(directory.resolve("tls"));
         Files.copy(TestCertificates.make(tls, "n1", "EC").certificate(), tls.resolve("ca.crt"));
+        Files.writeString(tls.resolve("access.yaml"), "certificates: {node: [n1]}\n");
     }
 
     /** Runs first, because it may rewrite the table that the other tests read. */

@@ -297,7 +297,7 @@ class ConfigFileTest {
         String open = GOOD.replace("127.0.0.1:7001", "0.0.0.0:7001");
         assertProblem(open, 2, "without TLS whoever reaches it may read and change everything");
         TestCertificates.make(directory, "n1", "EC");
-        String tls = "tls: {certificate: n1.crt, key: n1.key, ca: n1.crt}\n";
+        String tls = "tls: {certificate: n1.crt, key: n1.key, ca: n1.crt, allowAnybody: true}\n";
         assertProblem(open + tls, 2, "set 'advertise'");
         assertThat(parse(open + tls + "advertise: 192.0.2.1:7001\n").listen()).hasToString("0.0.0.0:7001");
     }
@@ -313,8 +313,22 @@ class ConfigFileTest {
         assertThat(parse(GOOD + tls.formatted("")).servesAnybody()).isFalse();
         assertThat(parse(open + tls.formatted(", allowAnybody: true")).servesAnybody())
                 .isTrue();
-        assertThat(parse(open + tls.formatted("").replace("false", "true")).servesAnybody())
+    }
+
+    @Test
+    void withoutAnAccessFileOnlyTheLoopbackInterfaceIsServedUnlessAnybodyIsAllowed() throws Exception {
+        TestCertificates.make(directory, "n1", "EC");
+        Files.writeString(directory.resolve("access.yaml"), "certificates: {node: ['*']}\n");
+        String open = GOOD.replace("127.0.0.1:7001", "0.0.0.0:7001") + "advertise: 192.0.2.1:7001\n";
+        String tls = "tls: {certificate: n1.crt, key: n1.key, ca: n1.crt%s}\n";
+
+        assertProblem(open + tls.formatted(""), 2, "without an 'accessFile' any certificate of the CA");
+        assertThat(parse(GOOD + tls.formatted("")).servesAnybody()).isFalse();
+        assertThat(parse(open + tls.formatted("") + "accessFile: access.yaml\n").servesAnybody())
                 .isFalse();
+        DaemonConfig allowed = parse(open + tls.formatted(", allowAnybody: true"));
+        assertThat(allowed.servesAnybody()).isTrue();
+        assertThat(allowed.openPortWarning()).contains("with a certificate of the CA may administer");
     }
 
     @Test

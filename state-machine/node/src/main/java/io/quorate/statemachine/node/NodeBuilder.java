@@ -100,15 +100,15 @@ public final class NodeBuilder {
         return this;
     }
 
-    /** Secures all connections. Without mutual TLS, the node listens only on a loopback address, unless you {@link #allowAnybody}. */
+    /** Secures all connections. Without mutual TLS and an {@link #access} policy, the node listens only on a loopback address, unless you {@link #allowAnybody}. */
     public NodeBuilder tls(TlsFiles files) {
         this.tls = Optional.of(files);
         return this;
     }
 
     /**
-     * Lets the node listen on any address without mutual {@link #tls}. Anyone who reaches its port can then administer the cluster and act
-     * as a node, so use it only in a network that admits no other callers.
+     * Lets the node listen on any address without an {@link #access} policy. Anyone who reaches its port can then administer the cluster
+     * and act as a node; with mutual {@link #tls}, that takes any certificate of the CA. Use it only if all such callers are trusted.
      */
     public NodeBuilder allowAnybody() {
         this.allowAnybody = true;

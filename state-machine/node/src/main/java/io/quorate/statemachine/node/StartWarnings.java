@@ -19,8 +19,9 @@ final class StartWarnings {
         found.advertised(advertised);
         config.tls().ifPresent(files -> found.certificate(files, advertised));
         if (isOpenToAnybody(config)) {
-            found.warn("whoever reaches " + config.listen()
-                    + " may administer the cluster and speak as one of its nodes, because it has no mutual TLS");
+            found.warn("whoever reaches " + config.listen() + (isMutual(config) ? " with a certificate of the CA" : "")
+                    + " may administer the cluster and speak as one of its nodes, because it has no "
+                    + (isMutual(config) ? "access policy" : "mutual TLS"));
         }
         config.shipping()
                 .promoteAfter()
@@ -31,18 +32,28 @@ final class StartWarnings {
         found.places("archivePlaces", config.shipping().archivePlaces().orElse(List.of()));
     }
 
-    /** Refuses a port at which callers from other machines would have to prove nothing. */
+    /** Refuses a port at which callers from other machines could do everything without having a role. */
     static void refuseOpenPort(NodeConfig config) {
+        if (isOpenToAnybody(config) && isMutual(config)) {
+            throw new IllegalArgumentException(config.listen()
+                    + " is not a loopback address, and without an access policy any certificate of the CA could administer"
+                    + " the cluster and act as a node: call access(...) on the node's builder, listen on 127.0.0.1,"
+                    + " or call allowAnybody() if the CA signs only for trusted callers");
+        }
         if (isOpenToAnybody(config)) {
             throw new IllegalArgumentException(config.listen()
                     + " is not a loopback address, and without mutual TLS any caller could read and change everything:"
-                    + " call tls(...) on the node's builder, listen on 127.0.0.1,"
+                    + " call tls(...) and access(...) on the node's builder, listen on 127.0.0.1,"
                     + " or call allowAnybody() if the network admits only trusted callers");
         }
     }
 
     private static boolean isOpenToAnybody(NodeConfig config) {
-        return config.tls().filter(TlsFiles::mutual).isEmpty() && !isLoopback(hostOf(config.listen()));
+        return !(isMutual(config) && config.access().isPresent()) && !isLoopback(hostOf(config.listen()));
+    }
+
+    private static boolean isMutual(NodeConfig config) {
+        return config.tls().filter(TlsFiles::mutual).isPresent();
     }
 
     private static String hostOf(String address) {

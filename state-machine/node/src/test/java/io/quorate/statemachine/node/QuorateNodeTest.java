@@ -46,7 +46,7 @@ class QuorateNodeTest {
     }
 
     @Test
-    void aPortBeyondLoopbackNeedsMutualTlsOrThePermissionOfTheProgram() throws IOException {
+    void aPortBeyondLoopbackNeedsMutualTlsAndAPolicyOrThePermissionOfTheProgram() throws IOException {
         int port = freePort();
         Path data = directory.resolve("open");
         NodeBuilder node = QuorateNode.builder("n1", "127.0.0.1:" + port, data).listen("0.0.0.0:" + port);
@@ -58,6 +58,11 @@ class QuorateNodeTest {
                         .listen("0.0.0.0:" + port)
                         .tls(new TlsFiles(pem, pem, pem, false))::start)
                 .withMessageContaining("without mutual TLS");
+        assertThatIllegalArgumentException()
+                .isThrownBy(QuorateNode.builder("n1", "127.0.0.1:" + port, data)
+                        .listen("0.0.0.0:" + port)
+                        .tls(new TlsFiles(pem, pem, pem, true))::start)
+                .withMessageContaining("without an access policy");
         assertThat(data).doesNotExist();
 
         node.allowAnybody().start().close();
