@@ -19,6 +19,9 @@ public interface ManagedStore extends StateStore {
     /** Returns how far compactions lag. It does not open an idle store. */
     StoreBacklog backlog();
 
+    /** Returns roughly how much the next checkpoint must write, beside its links to the files. It does not open an idle store. */
+    long unflushedBytes();
+
     /** Returns the time that writes have waited for flushes and compactions. It does not block. */
     StallClock stalls();
 

@@ -280,6 +280,11 @@ final class ReopeningStore implements ManagedStore, StagingStore {
     }
 
     @Override
+    public long unflushedBytes() {
+        return database.map(RocksDbStateStore::unflushedBytes).orElse(0L);
+    }
+
+    @Override
     public StoreBacklog backlog() {
         return database.map(RocksDbStateStore::backlog).orElse(StoreBacklog.NONE);
     }

@@ -423,6 +423,11 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
     }
 
     @Override
+    public long unflushedBytes() {
+        return memtableBytes();
+    }
+
+    @Override
     public long neededBytesPerSecond() {
         long rate = CompactionPace.rateFor(backlog());
         if (reclaiming || hurried) {

@@ -394,6 +394,11 @@ final class SleepingStore implements ManagedStore, StagingStore {
     }
 
     @Override
+    public long unflushedBytes() {
+        return managed().map(ManagedStore::unflushedBytes).orElse(0L);
+    }
+
+    @Override
     public StoreBacklog backlog() {
         return managed().map(ManagedStore::backlog).orElse(StoreBacklog.NONE);
     }

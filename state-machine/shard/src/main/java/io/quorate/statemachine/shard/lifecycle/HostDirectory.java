@@ -66,6 +66,10 @@ final class HostDirectory {
         return elsewhere ? given.toRealPath() : byName;
     }
 
+    Path root() {
+        return root;
+    }
+
     Path undelivered() {
         return root.resolve("undelivered");
     }

@@ -36,6 +36,7 @@ public final class HostSpace {
     private final DiskGuard disk;
     private final ServedReplicas served;
     private final NodeExecutors executors;
+    private final ChurnRelease churn;
     /** The checkpoints that wait for a compaction, each with the condition that ends its wait early. */
     private final Map<CompletableFuture<Void>, BooleanSupplier> postponed = new ConcurrentHashMap<>();
 
@@ -56,6 +57,7 @@ public final class HostSpace {
         this.directory = directory;
         this.disk = disk;
         this.served = served;
+        this.churn = new ChurnRelease(directory, disk, served, executors.background(), this::checkpoint);
     }
 
     /** Returns the space that a copy can get. The log that is kept for absent members counts as free, because it gives way. */
@@ -65,6 +67,10 @@ public final class HostSpace {
                 .mapToLong(hosted -> hosted.keeper().onDisk().logBytes())
                 .sum();
         return new DiskSpace(now.freeBytes() + heldBytes, now.reserveBytes());
+    }
+
+    public DiskGuard disk() {
+        return disk;
     }
 
     /** As {@link DiskGuard#spareBytes}. */
@@ -134,7 +140,7 @@ public final class HostSpace {
         return served.find(group).flatMap(hosted -> hosted.shard().retention().problem());
     }
 
-    /** Starts an early checkpoint where space is short, one at a time and only if it fits. The size of an own state is unknown. */
+    /** Starts an early checkpoint where space is short, one at a time and only if it fits. */
     void release() {
         postponed.forEach((wait, urgent) -> {
             if (urgent.getAsBoolean()) {
@@ -145,14 +151,17 @@ public final class HostSpace {
             AppliedState state = hosted.driver().state();
             long pending = state.bytesSinceCheckpoint();
             if (pending > 0 && !state.keepsOwnState() && hosted.shard().isShortOfSpace()) {
-                release(hosted.shard(), hosted.checkpoints(), state.isWitness() ? 0 : pending);
+                long neededBytes = state.isWitness() ? 0 : state.upkeep().checkpointCostBytes(pending);
+                release(hosted.shard(), hosted.checkpoints(), neededBytes);
             }
         }
         for (MultiMasterReplica replica : served.multiMaster()) {
             if (replica.bytesSinceCheckpoint() > 0 && disk.isFull()) {
-                release(replica, replica.schedule(), replica.bytesSinceCheckpoint());
+                long neededBytes = replica.upkeep().checkpointCostBytes(replica.bytesSinceCheckpoint());
+                release(replica, replica.schedule(), neededBytes);
             }
         }
+        churn.check();
         if (releasing.isDone()) {
             releasing = CompletableFuture.runAsync(this::releaseSparedCheckpoints, executors.background());
         }
@@ -164,17 +173,18 @@ public final class HostSpace {
     }
 
     private void release(ManagedShard replica, CheckpointSchedule schedule, long neededBytes) {
-        if (early.isDone() && neededBytes < disk.workingBytes() && schedule.beginsEarly(System.nanoTime())) {
+        if (early.isDone() && disk.fitsCheckpoint(neededBytes) && schedule.beginsEarly(System.nanoTime())) {
             early = checkpoint(replica, schedule);
         }
     }
 
-    /** Makes a checkpoint that is due. After many deletions, it waits for a compaction unless its log is long or the disk is full. */
+    /** Makes a checkpoint that is due. After many deletions, it waits for a compaction unless its log is long or space is short. */
     void compactAndCheckpoint(
             ManagedShard replica, CheckpointSchedule schedule, StoreUpkeep store, LongSupplier pendingBytes) {
         CompletableFuture<Void> wait = store.compactAfterDeletions(
                 executors.background(), executors.compactions(), () -> disk.receivableBytes() / 2);
-        postponed.put(wait, () -> disk.isFull() || schedule.isUrgent(pendingBytes.getAsLong()));
+        postponed.put(
+                wait, () -> disk.isFull() || store.isReleaseWanted() || schedule.isUrgent(pendingBytes.getAsLong()));
         report(replica, schedule, wait.thenCompose(ended -> {
             postponed.remove(wait);
             return replica.checkpoint(ShardCheckpoints.PATIENCE);

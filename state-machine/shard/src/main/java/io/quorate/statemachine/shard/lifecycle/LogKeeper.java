@@ -6,6 +6,7 @@ import io.quorate.statemachine.store.apply.AppliedState;
 import io.quorate.statemachine.store.apply.KeptLog;
 import io.quorate.statemachine.store.apply.ReplicaDriver;
 import io.quorate.statemachine.store.health.LogDemand;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.Peer;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.LogProgress;
@@ -73,6 +74,28 @@ final class LogKeeper implements LogDemand {
         group.closeSegment();
         // Ratis deletes only the segments that end before the index.
         kept.releaseUpTo(group.progress().logged() + 1);
+    }
+
+    /** Lets later compactions delete all but so many bytes of the entries so far, unless a member lacks them. It blocks. */
+    void shortenWindow(long bytes) {
+        if (state.descriptor().consensus().equals(Consensus.RAFT) && bytes < ReleasePlan.SEGMENT_BYTES) {
+            if (bytes == 0) {
+                releaseAll();
+            } else {
+                group.closeSegment(); // Each Raft group has segments of its own, which can only be deleted whole.
+            }
+        }
+        kept.shortenWindow(bytes);
+    }
+
+    /** As {@link KeptLog#windowBytes}. */
+    long windowBytes() {
+        return kept.windowBytes();
+    }
+
+    /** As {@link KeptLog#earlierBytes}. */
+    long earlierBytes() {
+        return kept.earlierBytes();
     }
 
     private CompletableFuture<Void> compactNow(Duration timeout) {

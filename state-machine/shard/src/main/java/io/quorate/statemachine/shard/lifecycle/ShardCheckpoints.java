@@ -109,7 +109,8 @@ final class ShardCheckpoints {
             long began = System.nanoTime();
             long before = shard.state().checkpointIndex();
             shard.state().checkpoints().setShortOfSpace(shortOfSpace.getAsBoolean());
-            if (shortOfSpace.getAsBoolean() && shard.state().bytesSinceCheckpoint() > 0) {
+            boolean releases = shard.state().upkeep().beginCheckpoint() || shortOfSpace.getAsBoolean();
+            if (releases && shard.state().bytesSinceCheckpoint() > 0) {
                 shard.state().reader().reclaim(shard.node().disk().workingBytes());
             }
             Position position = machine.checkpoint();

@@ -222,15 +222,13 @@ public final class CheckpointedStore implements ReplicaStore {
                     DurableFiles.createDirectories(checkpoints.directory());
                     Path staging = checkpoints.prepareStaging();
                     checkpoints.setShortOfSpace(disk.isFull());
-                    if (disk.isFull()) {
+                    if (upkeep.beginCheckpoint() || disk.isFull()) {
                         open().reclaim(disk.workingBytes());
                     }
                     open().checkpoint(staging);
                     checkpoints.publish(staging, numbered(nextNumber()));
                     bytesSinceCheckpoint.addAndGet(-covered);
-                    if (disk.isFull() || checkpoints.isAfterDeletions()) {
-                        checkpoints.reload();
-                    }
+                    checkpoints.reload();
                     checkpoints.deleteOld();
                 }
             } finally {

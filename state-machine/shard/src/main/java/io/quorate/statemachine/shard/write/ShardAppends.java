@@ -314,6 +314,16 @@ public final class ShardAppends {
         return outcome;
     }
 
+    /** Returns true if this replica can {@link #appendEmpty}. */
+    public boolean mayAppendEmpty() {
+        return current && shard.state().logsOutcomes();
+    }
+
+    /** Appends an entry that changes nothing and takes no LSN. */
+    public CompletableFuture<AppendOutcome> appendEmpty(Duration timeout) {
+        return appendInternal(OUTCOME, timeout);
+    }
+
     /** A quorum of more voters than there are cannot be had: better said before anything is logged. */
     private Optional<Rejected> tooWide(WriteConcern concern) {
         if (!(concern instanceof WriteConcern.Quorum quorum) || !shard.leads()) {

@@ -61,6 +61,7 @@ public final class CheckpointStorage {
 
     private volatile Optional<StateCheckpoint> latest = Optional.empty();
     private volatile boolean shortOfSpace;
+    private volatile boolean keepsOne;
     private volatile boolean afterDeletions;
     private volatile boolean spared;
     private volatile Checks checks = new Checks() {};
@@ -286,6 +287,11 @@ public final class CheckpointStorage {
         return shortOfSpace;
     }
 
+    /** Keeps only the newest checkpoint, and as much log before it as usual. */
+    void setKeepsOne(boolean now) {
+        keepsOne = now;
+    }
+
     /** After many deletions, the previous checkpoint is not kept if it is much larger than the newest. */
     void setAfterDeletions(boolean now) {
         afterDeletions = now;
@@ -302,7 +308,7 @@ public final class CheckpointStorage {
 
     /** Only the checkpoint that was last loaded is known to have a durable name. */
     private int kept(List<StateCheckpoint> all) {
-        return (shortOfSpace || hasShrunk(all))
+        return (shortOfSpace || keepsOne || hasShrunk(all))
                         && latest.filter(loaded -> all.indexOf(loaded) == all.size() - 1)
                                 .isPresent()
                 ? 1

@@ -189,6 +189,21 @@ public final class KeptLog {
         releasedIndex = Math.max(releasedIndex, index);
     }
 
+    /** Shortens the readers' window to about this size, for the entries so far. */
+    public synchronized void shortenWindow(long windowBytes) {
+        releaseUpTo(sizes.indexFollowedBy(windowBytes));
+    }
+
+    /** Returns the size of the readers' window, without the entries from before the replica was opened. */
+    public synchronized long windowBytes() {
+        return sizes.bytesBetween(Math.max(purgeable, behind(1)), lastIndex);
+    }
+
+    /** Returns the size of the log that remains from before the replica was opened. */
+    public synchronized long earlierBytes() {
+        return sizes.earlierBytes();
+    }
+
     /** Returns true if it was for lack of room that the log last passed a checkpoint that was being sent. */
     public synchronized boolean wasCutForRoom() {
         return cutForRoom;

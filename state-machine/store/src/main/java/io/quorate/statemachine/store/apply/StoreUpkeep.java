@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -27,6 +28,7 @@ public final class StoreUpkeep {
 
     private final CheckpointStorage checkpoints;
     private final AtomicInteger checkpointsLeft = new AtomicInteger();
+    private final AtomicBoolean releaseWanted = new AtomicBoolean();
     private volatile Optional<ManagedStore> store = Optional.empty();
     /** Without a node, the thread that applies does all the reading. */
     private volatile Executor readers = task -> {};
@@ -105,16 +107,52 @@ public final class StoreUpkeep {
         store.ifPresent(open -> open.purge(budgetBytes));
     }
 
+    /** Asks that the next checkpoint compacts the store first, and replaces all earlier checkpoints. */
+    public void wantRelease() {
+        releaseWanted.set(true);
+    }
+
+    public boolean isReleaseWanted() {
+        return releaseWanted.get();
+    }
+
+    /** Is called when a checkpoint begins. Returns true if the caller must compact the store first, as {@link #wantRelease} has asked. */
+    public boolean beginCheckpoint() {
+        boolean releases = releaseWanted.getAndSet(false);
+        checkpoints.setKeepsOne(releases);
+        return releases;
+    }
+
+    /**
+     * Estimates how much the next checkpoint writes. That of a RocksDB store links the files, and any other copies the whole state.
+     *
+     * @param pendingBytes the size of the entries since the last checkpoint
+     */
+    public long checkpointCostBytes(long pendingBytes) {
+        return store.map(open -> Math.min(pendingBytes, open.unflushedBytes()))
+                .orElseGet(() -> checkpoints.newestBytes() + pendingBytes);
+    }
+
+    /** Deletes the checkpoints before the newest, unless a transfer or a check needs them. This needs no free space. It blocks. */
+    public void releaseOlderCheckpoints() {
+        checkpoints.setKeepsOne(true);
+        deleteOldCheckpoints();
+    }
+
     /** Deletes the old checkpoints that a transfer or a check has kept until now. An idle shard makes no later one that would do so. */
     public void releaseSparedCheckpoints() {
         if (checkpoints.hasSpared()) {
-            try {
-                synchronized (checkpoints) { // No checkpoint is made or installed meanwhile.
-                    checkpoints.deleteOld();
-                }
-            } catch (IOException e) {
-                log.debug("the old checkpoints in {} are deleted later", checkpoints.directory(), e);
+            deleteOldCheckpoints();
+        }
+    }
+
+    private void deleteOldCheckpoints() {
+        try {
+            synchronized (checkpoints) { // No checkpoint is made or installed meanwhile.
+                checkpoints.deleteOld();
             }
+        } catch (IOException e) {
+            log.debug("the old checkpoints in {} are deleted later", checkpoints.directory(), e);
         }
     }
 

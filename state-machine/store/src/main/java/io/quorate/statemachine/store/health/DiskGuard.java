@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * Looks at the free space of the data directory, so that appends are refused before Ratis meets a full disk (which would close
@@ -29,6 +30,8 @@ public final class DiskGuard implements CopyRoom {
     /** Where the directory lies; found at the first look. */
     private FileStore fileStore;
 
+    private LongSupplier freeBytes = this::askFileSystem;
+
     private volatile boolean full;
     private volatile long usableBytes = Long.MAX_VALUE;
 
@@ -44,15 +47,24 @@ public final class DiskGuard implements CopyRoom {
 
     /** Looks again; a directory that cannot be asked counts as full. */
     public synchronized void look() {
+        usableBytes = freeBytes.getAsLong();
+        full = usableBytes < (full ? 2 * reserveBytes : reserveBytes);
+    }
+
+    private long askFileSystem() {
         try {
             if (fileStore == null) {
                 fileStore = Files.getFileStore(directory); // reads the table of mounts: once
             }
-            usableBytes = fileStore.getUsableSpace();
+            return fileStore.getUsableSpace();
         } catch (IOException e) {
-            usableBytes = 0;
+            return 0;
         }
-        full = usableBytes < (full ? 2 * reserveBytes : reserveBytes);
+    }
+
+    /** Replaces the file system's answer, so that a test can have a small disk without mounting one. */
+    public synchronized void measureWith(LongSupplier free) {
+        freeBytes = free;
     }
 
     public boolean isFull() {
@@ -128,6 +140,11 @@ public final class DiskGuard implements CopyRoom {
     /** Returns how much one step that frees space may write first. */
     public long workingBytes() {
         return usableBytes / 2;
+    }
+
+    /** Returns true if a checkpoint that frees space may write so much first. */
+    public boolean fitsCheckpoint(long bytes) {
+        return bytes < usableBytes / 4 * 3;
     }
 
     /** Returns true if a retained log of this size has taken three quarters of the room that it could have. */
