@@ -145,13 +145,14 @@ class TablesCommandTest {
 
     private static void checkOptionsOfScanAndPut(LocalCluster nodes) throws IOException {
         assertThat(nodes.run("tables scan book orders --count-by cents --json"))
-                .isEqualTo("{\"groups\":[{\"value\":250,\"count\":1},{\"value\":300,\"count\":1}],\"count\":2}");
+                .isEqualTo(
+                        "{\"groups\":[{\"value\":\"250\",\"count\":1},{\"value\":\"300\",\"count\":1}],\"count\":2}");
         assertThat(nodes.run("tables scan book notes --index by-text --count --json"))
                 .isEqualTo("{\"count\":30}");
         Path was = Files.writeString(nodes.directory().resolve("was"), nodes.run("tables get book orders ann 8"));
         String put = "tables put book orders {\"item\":\"jam\"} --was " + was;
         assertThat(nodes.run(put + " --json"))
-                .startsWith("{\"row\":{\"customer\":\"ann\",\"number\":8,\"item\":\"jam\"");
+                .startsWith("{\"row\":{\"customer\":\"ann\",\"number\":\"8\",\"item\":\"jam\"");
         assertThat(nodes.printed(ExitCode.REFUSED.status(), put)).contains("has changed since it was shown, in [item]");
         Map.of(
                         "scan book orders --count --limit 5", "--limit",

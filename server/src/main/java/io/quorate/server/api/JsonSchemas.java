@@ -190,13 +190,16 @@ final class JsonSchemas {
             case BIG_INTEGER -> type("string").pattern("^-?[0-9]+$");
             case FLOAT -> type("number").format("float");
             case DOUBLE -> type("number").format("double");
-            case DECIMAL -> text("A decimal number such as 1234.50");
+            case DECIMAL ->
+                text("A decimal number such as 1234.50, with all its places."
+                        + " Only a negative scale is written with an exponent, as in 1.2E+3");
             case BYTES -> type("string").format("byte");
             case UUID -> type("string").format("uuid");
             case INSTANT, OFFSET_DATE_TIME -> type("string").format("date-time");
             case DATE -> type("string").format("date");
-            case TIME -> text("A time of day such as 12:00:00");
-            case DATE_TIME -> text("A time without a zone, such as 2030-01-31T12:00:00");
+            case TIME -> text("A time of day such as 12:00:30, or 12:00 at a full minute");
+            case DATE_TIME ->
+                text("A time without a zone, such as 2030-01-31T12:00:30, or 2030-01-31T12:00 at a full minute");
             case DURATION -> text("A duration such as PT1M30S");
             case PERIOD -> text("A period such as P1Y2M3D");
             case YEAR_MONTH -> text("A month such as 2030-01");

@@ -237,7 +237,7 @@ class RenameAndDropTest {
                 .isEqualTo(new Rows.Imported(2, 0));
         assertThat(rows().get("offers", List.of("ann")))
                 .isEqualTo(rows().get("items", List.of("ann")))
-                .contains("{\"seller\":\"ann\",\"price\":5}");
+                .contains("{\"seller\":\"ann\",\"price\":\"5\"}");
         for (String names : List.of("owner cents", "seller price")) {
             String[] fields = names.split(" ");
             byte[] bad = "{\"%s\":\"cat\",\"%s\":\"x\"}"

@@ -10,7 +10,7 @@ import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 
 /**
- * Converts requests and results. Their JSON is that of rows, except that a {@code long} is written as a string, which JavaScript cannot round.
+ * Converts requests and results. Their JSON is that of rows.
  * Each method throws {@link CodecException} if its input does not have the shape.
  */
 public final class CallJson {
@@ -41,12 +41,12 @@ public final class CallJson {
 
     /** Writes a value that is a whole tuple. */
     public static String exactly(Shape shape, Bytes tuple) {
-        return TupleToJson.whole(shape, tuple, TupleToJson.Form.CALL);
+        return TupleToJson.exactly(shape, tuple);
     }
 
     /** Does the same, and skips the fields that a newer build has appended to its records. */
     public static String value(Shape shape, Bytes tuple) {
-        return TupleToJson.whole(shape, tuple, TupleToJson.Form.LENIENT_CALL);
+        return TupleToJson.leniently(shape, tuple, Labels.NONE, 0);
     }
 
     /**
@@ -55,7 +55,7 @@ public final class CallJson {
      * know, and cannot send a null among them back.
      */
     public static String value(Shape shape, Labels labels, int version, Bytes tuple) {
-        return TupleToJson.whole(shape, tuple, TupleToJson.Form.LENIENT_CALL, labels, version);
+        return TupleToJson.leniently(shape, tuple, labels, version);
     }
 
     private static String text(Bytes json) {

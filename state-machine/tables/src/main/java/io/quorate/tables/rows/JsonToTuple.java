@@ -16,8 +16,12 @@ import io.quorate.wal.io.TextInput;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
 
 /**
  * Encodes JSON by a shape, and throws a {@link CodecException} that names the field if it does not fit. The tuples decode like those of the
@@ -57,6 +61,9 @@ final class JsonToTuple {
 
     private Labels labels = Labels.NONE;
 
+    /** Is present once a correction has given a map without one of its former keys. */
+    private Optional<String> droppedKey = Optional.empty();
+
     private JsonToTuple(JsonParser json) {
         this.json = json;
     }
@@ -66,9 +73,23 @@ final class JsonToTuple {
         return parse(line, true, converter -> converter.fields(shape));
     }
 
-    /** The same for a row that may have several lines. A field that it leaves out keeps its element, unless none are given. */
-    static List<Bytes> changed(Shape.RecordOf shape, String text, List<Bytes> kept) {
-        return parse(text, false, converter -> converter.fields(shape, kept));
+    /**
+     * The same for a correction, which may have several lines. A field that it leaves out keeps its value, also in a nested record. It is
+     * refused if it leaves out a value that cannot be kept.
+     *
+     * @param before the elements of the row, or none for a new row
+     */
+    static List<Bytes> changed(Shape.RecordOf shape, String text, List<Bytes> before) {
+        return parse(text, false, converter -> {
+            IntFunction<FormerValues> former =
+                    i -> before.isEmpty() ? FormerValues.NONE : FormerValues.of(before.get(i));
+            Bytes[] given = converter.given(shape, former);
+            if (converter.droppedKey.isPresent() && Arrays.asList(given).contains(null)) {
+                throw new CodecException("a map leaves out its key " + converter.droppedKey.get()
+                        + "; give all of its entries, or give the whole row to remove one");
+            }
+            return converter.completed(shape, given, former);
+        });
     }
 
     /** The same for a request, which may have several lines, and may leave out each added field. */
@@ -89,12 +110,14 @@ final class JsonToTuple {
 
     /** The element for a field of a key, as an operator types it: a scalar or a constant without quotes, and anything else as JSON. */
     static Bytes argument(Shape shape, String text) {
-        if (isText(shape)) {
+        // No other scalar can begin with a quote, so such a one was copied from JSON.
+        boolean quoted = text.startsWith("\"") && shape != Scalar.STRING && shape != Scalar.CHAR;
+        if (isText(shape) && !quoted) {
             TupleWriter out = new TupleWriter();
             text(out, shape, text);
             return out.toBytes();
         }
-        return parse(text, true, converter -> converter.element(shape));
+        return parse(text, true, converter -> converter.element(shape, FormerValues.NONE));
     }
 
     /** Whether each value of the shape has a plain text, which can be a name in a JSON object. */
@@ -139,10 +162,15 @@ final class JsonToTuple {
     }
 
     private List<Bytes> fields(Shape.RecordOf record) throws IOException {
-        return fields(record, List.of());
+        return fields(record, FormerValues.NONE);
     }
 
-    private List<Bytes> fields(Shape.RecordOf record, List<Bytes> kept) throws IOException {
+    private List<Bytes> fields(Shape.RecordOf record, FormerValues former) throws IOException {
+        return completed(record, given(record, former::field), former::field);
+    }
+
+    /** Reads an object. The array has null for each field that it leaves out. */
+    private Bytes[] given(Shape.RecordOf record, IntFunction<FormerValues> former) throws IOException {
         expect(JsonToken.START_OBJECT, "an object");
         Bytes[] elements = new Bytes[record.fields().size()];
         boolean[] seen = new boolean[elements.length];
@@ -157,15 +185,19 @@ final class JsonToTuple {
                 continue;
             }
             try {
-                elements[index] = element(field.shape());
+                elements[index] = element(field.shape(), former.apply(index));
             } catch (CodecException e) {
                 throw e.in(field.name());
             }
         }
+        return elements;
+    }
+
+    private List<Bytes> completed(Shape.RecordOf record, Bytes[] elements, IntFunction<FormerValues> former) {
         int given = 0;
         for (int i = 0; i < elements.length; i++) {
             if (elements[i] == null) {
-                elements[i] = kept.isEmpty() ? omitted(record, i) : kept.get(i);
+                elements[i] = omitted(record, i, former.apply(i));
             } else {
                 given = i + 1;
             }
@@ -182,7 +214,7 @@ final class JsonToTuple {
         return elements.subList(0, count);
     }
 
-    private static boolean isZero(Shape shape, Bytes element) {
+    static boolean isZero(Shape shape, Bytes element) {
         // A null has other bytes within a nested tuple.
         return shape instanceof Shape.OptionalOf
                 ? element.at(0) == 0
@@ -200,10 +232,18 @@ final class JsonToTuple {
         return shape instanceof Scalar ? shape == Scalar.BYTES : shape.zero().isPresent();
     }
 
-    private Bytes omitted(Shape.RecordOf record, int index) {
+    private Bytes omitted(Shape.RecordOf record, int index, FormerValues former) {
         Field field = record.fields().get(index);
-        if (!mayOmit(record, index)) {
+        Optional<Bytes> kept = former.kept();
+        if (kept.isPresent()) {
+            return kept.get();
+        } else if (!mayOmit(record, index)) {
             throw new CodecException("it is missing").in(field.name());
+        } else if (former.hasValue(field.shape())) {
+            throw new CodecException(
+                            "it is missing, and an element of the collection that this one replaces has a value"
+                                    + " for it; give the field in each element, even if it is empty")
+                    .in(field.name());
         }
         int start = out.length();
         zero(field.shape());
@@ -218,13 +258,13 @@ final class JsonToTuple {
         }
     }
 
-    private Bytes element(Shape shape) throws IOException {
+    private Bytes element(Shape shape, FormerValues former) throws IOException {
         int start = out.length();
-        value(shape);
+        value(shape, former);
         return out.cut(start);
     }
 
-    private void value(Shape shape) throws IOException {
+    private void value(Shape shape, FormerValues former) throws IOException {
         if (json.hasToken(JsonToken.VALUE_NULL) && takesNull(shape)) {
             zero(shape);
             return;
@@ -244,16 +284,16 @@ final class JsonToTuple {
                 expect(JsonToken.VALUE_STRING, "one of " + names.constants());
                 text(out, shape, json.getText());
             }
-            case Shape.OptionalOf optional -> value(optional.value());
-            case Shape.ListOf list -> array(list.element());
-            case Shape.SetOf set -> array(set.element());
-            case Shape.MapOf map -> entries(map);
+            case Shape.OptionalOf optional -> value(optional.value(), former.present());
+            case Shape.ListOf list -> array(list.element(), former.elements());
+            case Shape.SetOf set -> array(set.element(), former.elements());
+            case Shape.MapOf map -> entries(map, former);
             case Shape.RecordOf record -> {
                 out.begin();
-                withoutTrailingZeros(record, fields(record)).forEach(out::raw);
+                withoutTrailingZeros(record, fields(record, former)).forEach(out::raw);
                 out.end();
             }
-            case Shape.OneOf oneOf -> oneOf(oneOf);
+            case Shape.OneOf oneOf -> oneOf(oneOf, former);
         }
     }
 
@@ -265,39 +305,56 @@ final class JsonToTuple {
         ScalarText.write(out, shape instanceof Scalar scalar ? scalar : Scalar.STRING, text);
     }
 
-    private void array(Shape element) throws IOException {
+    private void array(Shape element, FormerValues former) throws IOException {
         expect(JsonToken.START_ARRAY, "an array");
         out.begin();
         while (json.nextToken() != JsonToken.END_ARRAY) {
-            value(element);
+            value(element, former);
         }
         out.end();
     }
 
-    private void entries(Shape.MapOf map) throws IOException {
+    private void entries(Shape.MapOf map, FormerValues former) throws IOException {
         boolean named = isText(map.key());
         String expected = named ? "an object" : "an array of [key, value] pairs";
         expect(named ? JsonToken.START_OBJECT : JsonToken.START_ARRAY, expected);
+        Map<Bytes, Bytes> unseen = former.entries();
+        FormerValues ofOtherKeys =
+                former.kept().isPresent() ? FormerValues.NONE : former.pairs().field(1);
+        boolean empty = true;
         out.begin();
         while (!json.nextToken().isStructEnd()) {
+            empty = false;
+            int start = out.length();
             if (named) {
                 text(out, map.key(), json.currentName());
             } else {
                 expect(JsonToken.START_ARRAY, expected);
                 json.nextToken();
-                value(map.key());
+                value(map.key(), former.pairs().field(0));
             }
+            Bytes key = out.cut(start);
+            out.raw(key);
             json.nextToken();
-            value(map.value());
+            value(
+                    map.value(),
+                    Optional.ofNullable(unseen.remove(key))
+                            .map(FormerValues::of)
+                            .orElse(ofOtherKeys));
             if (!named) {
                 expectNext(JsonToken.END_ARRAY, expected);
             }
         }
         out.end();
+        // An object looks like a change of some entries. An array or an empty object clearly replaces them all.
+        if (named && !empty && !unseen.isEmpty()) {
+            droppedKey = Optional.of(
+                    TupleToJson.exactly(map.key(), unseen.keySet().iterator().next()));
+        }
     }
 
     /** A generated class has a field for each record, and some libraries write the unused ones as null. */
-    private void oneOf(Shape.OneOf oneOf) throws IOException {
+    private void oneOf(Shape.OneOf oneOf, FormerValues former) throws IOException {
         String expected = "an object with one field, which names the record";
         expect(JsonToken.START_OBJECT, expected);
         boolean found = false;
@@ -311,7 +368,7 @@ final class JsonToTuple {
             }
             found = true;
             out.begin().string(name);
-            withoutTrailingZeros(record, fields(record)).forEach(out::raw);
+            withoutTrailingZeros(record, fields(record, former.ofCase(name))).forEach(out::raw);
             out.end();
         }
         if (!found) {

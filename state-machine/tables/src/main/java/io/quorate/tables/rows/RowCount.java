@@ -93,7 +93,7 @@ public record RowCount(long count, List<Group> groups) {
         Shape element = new Shape.OptionalOf(shape);
         return counts.entrySet().stream()
                 .sorted(Map.Entry.<Bytes, Long>comparingByValue().reversed())
-                .map(it -> new Group(TupleToJson.whole(element, it.getKey(), TupleToJson.Form.ROW), it.getValue()))
+                .map(it -> new Group(TupleToJson.exactly(element, it.getKey()), it.getValue()))
                 .toList();
     }
 }

@@ -47,7 +47,7 @@ public final class RowEditor {
         return send(keyOf(fields), Optional.empty(), Optional.of(fields));
     }
 
-    /** Replaces the fields that a JSON object gives, and keeps the others. */
+    /** Replaces the fields that a JSON object gives, and keeps the others, also in nested records. */
     public Edited update(String shown, String changes) {
         List<Bytes> before = parse("the shown row", shown, List.of());
         List<Bytes> after = parse("the new row", changes, before);

@@ -30,7 +30,9 @@ import java.util.regex.Pattern;
 
 /** Converts scalars to text and back. Text that could mean two values, or that would be rounded to an integer, is refused. */
 final class ScalarText {
-    private static final int MAX_NUMBER_CHARS = 1000;
+    /** A stored decimal has up to 1,000 places, which follow a sign, a zero and the point. */
+    private static final int MAX_NUMBER_CHARS = 1003;
+
     private static final Pattern UUID_FORM = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
     private static final DateTimeFormatter MONTH = DateTimeFormatter.ofPattern("uuuu-MM", Locale.ROOT);
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
@@ -40,16 +42,18 @@ final class ScalarText {
     private ScalarText() {}
 
     static String read(TupleReader in, Scalar scalar) {
-        Object value = CODECS.get(scalar.ordinal()).read(in);
-        if (value instanceof Locale locale) {
-            return locale.toLanguageTag();
-        } else if (value
-                instanceof YearMonth month) { // Its own text lacks the plus sign that its parser needs after 9999.
-            return MONTH.format(month);
-        }
-        return value instanceof Bytes bytes
-                ? Base64.getEncoder().encodeToString(bytes.toArray())
-                : String.valueOf(value);
+        return switch (CODECS.get(scalar.ordinal()).read(in)) {
+            case null -> "null";
+            case Locale locale -> locale.toLanguageTag();
+            // Its own text lacks the plus sign that its parser needs after 9999.
+            case YearMonth month -> MONTH.format(month);
+            // RFC 3339 demands the seconds.
+            case OffsetDateTime time -> DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(time);
+            // Only an exponent can express a negative scale.
+            case BigDecimal decimal -> decimal.scale() < 0 ? decimal.toString() : decimal.toPlainString();
+            case Bytes bytes -> Base64.getEncoder().encodeToString(bytes.toArray());
+            case Object other -> other.toString();
+        };
     }
 
     static boolean isFinite(String number) {

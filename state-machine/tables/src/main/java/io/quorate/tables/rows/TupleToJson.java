@@ -12,50 +12,43 @@ import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeFormatter;
 import java.util.Optional;
 
-/** Writes an encoded row as one line of JSON, which {@link JsonToTuple} reads back without loss. */
+/** Writes a row, a request, a result or an event as one line of JSON, which {@link JsonToTuple} reads back without loss. */
 final class TupleToJson {
     private static final JsonFactory JSON = new JsonFactory();
 
-    /** Who reads the JSON. */
-    enum Form {
-        ROW,
-        /** Writes a {@code long} as a string, and a time with an offset as RFC 3339 demands. */
-        CALL,
-        /** Also skips unknown trailing fields. */
-        LENIENT_CALL
-    }
-
     private final JsonGenerator json;
-    private final Form form;
+    private final boolean lenient;
     private final Labels labels;
     private final int version;
 
-    private TupleToJson(JsonGenerator json, Form form, Labels labels, int version) {
+    private TupleToJson(JsonGenerator json, boolean lenient, Labels labels, int version) {
         this.labels = labels;
         this.version = version;
         this.json = json;
-        this.form = form;
+        this.lenient = lenient;
     }
 
     /** @throws CodecException if the row does not have the shape */
     static String row(Shape.RecordOf shape, Bytes row) {
-        return whole(shape, row, Form.ROW);
+        return exactly(shape, row);
     }
 
     /** Writes a value that is a whole tuple, in which a record has no nested one. */
-    static String whole(Shape shape, Bytes tuple, Form form) {
-        return whole(shape, tuple, form, Labels.NONE, 0);
+    static String exactly(Shape shape, Bytes tuple) {
+        return write(shape, tuple, false, Labels.NONE, 0);
     }
 
-    /** Does the same, and leaves out added fields as {@link CallJson} describes. */
-    static String whole(Shape shape, Bytes tuple, Form form, Labels labels, int version) {
+    /** Does the same, but skips unknown trailing fields, and leaves out added fields as {@link CallJson} describes. */
+    static String leniently(Shape shape, Bytes tuple, Labels labels, int version) {
+        return write(shape, tuple, true, labels, version);
+    }
+
+    private static String write(Shape shape, Bytes tuple, boolean lenient, Labels labels, int version) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = JSON.createGenerator(text)) {
-            new TupleToJson(json, form, labels, version).flat(shape, new TupleReader(tuple));
+            new TupleToJson(json, lenient, labels, version).flat(shape, new TupleReader(tuple));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -95,7 +88,7 @@ final class TupleToJson {
             }
         }
         json.writeEndObject();
-        while (form == Form.LENIENT_CALL && in.hasNext()) {
+        while (lenient && in.hasNext()) {
             in.skip();
         }
         in.end();
@@ -133,19 +126,16 @@ final class TupleToJson {
         }
     }
 
-    /** Decimals and big integers are strings, because most readers of JSON would round them. */
+    /** Longs, decimals and big integers are strings, because most readers of JSON would round them. */
     private void scalar(Scalar scalar, String text) throws IOException {
         boolean literal = switch (scalar) {
             case BOOLEAN, BYTE, SHORT, INT, YEAR, VOID -> true;
-            case LONG -> form == Form.ROW;
             case DOUBLE, FLOAT -> ScalarText.isFinite(text);
-            case STRING, BYTES, UUID, INSTANT, DURATION, DECIMAL, BIG_INTEGER -> false;
+            case STRING, LONG, BYTES, UUID, INSTANT, DURATION, DECIMAL, BIG_INTEGER -> false;
             case DATE, TIME, DATE_TIME, OFFSET_DATE_TIME, CHAR, YEAR_MONTH, PERIOD, URI, LOCALE -> false;
         };
         if (literal) {
             json.writeRawValue(text);
-        } else if (scalar == Scalar.OFFSET_DATE_TIME && form != Form.ROW) {
-            json.writeString(DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(OffsetDateTime.parse(text)));
         } else {
             json.writeString(text);
         }

@@ -184,7 +184,7 @@ class OrdinaryTypesTest {
                 new Outcomes(List.of(new Done<>(7L), new Declined<>("no"), Pending.QUEUED, gone), new Many<>("ann"));
         assertThat(exportedAndImported(outcomes))
                 .isEqualTo(
-                        "{'counts':[{'Done':{'value':7}},{'Declined':{'reason':'no'}},{'Pending':{'constant':'QUEUED'}},"
+                        "{'counts':[{'Done':{'value':'7'}},{'Declined':{'reason':'no'}},{'Pending':{'constant':'QUEUED'}},"
                                 + "{'Gone':{}}],'names':{'Many':{'first':'ann'}}}");
         assertThat(Codecs.NEWEST.of(Outcomes.class).shape().toString().split("Nothing", -1))
                 .hasSize(3);
@@ -245,7 +245,7 @@ class OrdinaryTypesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "{'raw':'AP8=','grid':[[1,2],[]],'lists':[['a']],'small':0,'large':2,'real':0.5,'any':['b','a','b'],"
+                "{'raw':'AP8=','grid':[[1,2],[]],'lists':[['a']],'small':0,'large':'2','real':0.5,'any':['b','a','b'],"
                         + "'prices':['9','10.5'],'counts':{'a':1}}",
                 "{'raw':'','grid':[],'lists':[],'small':null,'large':null,'real':null,'any':[],'prices':[],'counts':{}}"
             })

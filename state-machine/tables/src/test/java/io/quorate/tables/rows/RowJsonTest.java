@@ -21,9 +21,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RowJsonTest {
     private static final TupleCodec<Everything> CODEC = Codecs.NEWEST.of(Everything.class);
     private static final String JSON = """
-            {"text":"a\\u0000é","flag":true,"small":-1,"large":1099511627776,"real":1.5,"raw":"AP8=",\
+            {"text":"a\\u0000é","flag":true,"small":-1,"large":"1099511627776","real":1.5,"raw":"AP8=",\
             "id":"ffffffff-ffff-ffff-0000-000000000002","at":"1970-01-01T00:04:16.000000005Z","span":"PT-0.001S",\
-            "price":"1.50","colour":"GREEN","note":null,"list":[null,0],"tags":["a","b"],"counts":{"x":1,"y":2},\
+            "price":"1.50","colour":"GREEN","note":null,"list":[null,"0"],"tags":["a","b"],"counts":{"x":1,"y":2},\
             "flags":{"7":false},"place":{"city":"c","floor":null},"payment":{"Card":{"number":"4","month":12}}}""";
 
     record Cell(int x) {}
@@ -52,7 +52,7 @@ class RowJsonTest {
         TupleCodec<Sparse> codec = Codecs.NEWEST.of(Sparse.class);
         Sparse row = new Sparse("a", Map.of(new Cell(1), value), "", 0, Bytes.EMPTY, false, 0);
         assertThat(write(codec, row))
-                .isEqualTo("{'id':'a','cells':[[{'x':1},?]],'text':'','count':0,'raw':'','flag':false,'real':0.0}"
+                .isEqualTo("{'id':'a','cells':[[{'x':1},?]],'text':'','count':'0','raw':'','flag':false,'real':0.0}"
                         .replace('\'', '"')
                         .replace("?", json));
         assertThat(read(codec, write(codec, row))).isEqualTo(row);
@@ -63,7 +63,7 @@ class RowJsonTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     "small":-1            | "small" : -1.0
-                    1099511627776         | "1099511627776"
+                    "1099511627776"       | 1099511627776
                     "1.50"                | 1.50
                     T00:04:16.000000005Z  | ' 01:04:16.000000005+01:00'
                     "note":null,          | ''
@@ -86,7 +86,7 @@ class RowJsonTest {
                     "small":-1    | "small":1.5           | field small: expected an integer of 32 bits
                     "small":-1    | "small":null          | field small: expected an integer of 32 bits, but found null
                     "small":-1    | "small":1e999999999   | field small: expected an integer of 32 bits
-                    1099511627776 | 1.2345678901234568e18 | field large: expected an integer of 64 bits
+                    "1099511627776" | 1.2345678901234568e18 | field large: expected an integer of 64 bits
                     "real":1.5    | "real":1e999          | field real: expected a number
                     "1.50"        | "1,50"                | field price: expected a number such as 1234.5, but found "1,50"
                     005Z          | 005                   | field at: expected a time with its zone
