@@ -224,11 +224,11 @@ final class BlobFiles {
         collecting.lock();
         try {
             collect(0, true);
-            FullCompaction.run(db);
+            FullCompaction.rewrite(db);
             if (garbageBytes() > 0) {
                 startAt(0);
                 collect(1, true);
-                FullCompaction.run(db);
+                FullCompaction.rewrite(db);
             }
         } finally {
             collecting.unlock();

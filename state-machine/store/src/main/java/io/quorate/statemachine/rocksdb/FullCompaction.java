@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.CompactionOptions;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.MutableColumnFamilyOptions;
@@ -24,8 +25,18 @@ final class FullCompaction {
 
     private FullCompaction() {}
 
+    /** Frees space. It spares the tables that any compaction has written meanwhile, although they may hold deleted rows. */
     static void run(RocksDB db) throws RocksDBException {
-        if (tryToCompact(db)) {
+        run(db, BottommostLevelCompaction.kForceOptimized);
+    }
+
+    /** Rewrites every table, which may write the last level twice. */
+    static void rewrite(RocksDB db) throws RocksDBException {
+        run(db, BottommostLevelCompaction.kForce);
+    }
+
+    private static void run(RocksDB db, BottommostLevelCompaction lastLevel) throws RocksDBException {
+        if (tryToCompact(db, lastLevel)) {
             return;
         }
         try {
@@ -33,7 +44,7 @@ final class FullCompaction {
             compactSmallestTable(db);
             for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
                 LockSupport.parkNanos(PAUSE_NANOS);
-                if (tryToCompact(db)) {
+                if (tryToCompact(db, lastLevel)) {
                     return;
                 }
             }
@@ -44,10 +55,9 @@ final class FullCompaction {
     }
 
     /** The last level is included, because it may hold deleted rows that a snapshot has kept. */
-    private static boolean tryToCompact(RocksDB db) throws RocksDBException {
-        try (CompactRangeOptions range = new CompactRangeOptions()
-                .setExclusiveManualCompaction(false)
-                .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized)) {
+    private static boolean tryToCompact(RocksDB db, BottommostLevelCompaction lastLevel) throws RocksDBException {
+        try (CompactRangeOptions range =
+                new CompactRangeOptions().setExclusiveManualCompaction(false).setBottommostLevelCompaction(lastLevel)) {
             db.compactRange(db.getDefaultColumnFamily(), null, null, range);
             return true;
         } catch (RocksDBException e) {

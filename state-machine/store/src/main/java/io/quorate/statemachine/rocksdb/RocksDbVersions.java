@@ -5,6 +5,7 @@ import java.lang.reflect.Constructor;
 import java.util.Optional;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.MutableDBOptions;
 import org.rocksdb.RocksDB;
 
 /**
@@ -65,6 +66,25 @@ final class RocksDbVersions {
             fromText.setAccessible(true);
             return Optional.of(
                     fromText.newInstance(new String[] {"block_based_table_factory"}, new String[] {options}));
+        } catch (ReflectiveOperationException | RuntimeException notInThisVersion) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns a change of the size at which an open database replaces its MANIFEST. Java has no setter for it, and RocksDB 10 and earlier may
+     * refuse it.
+     *
+     * @param growthPercent how much the file may grow beyond its first size, even if that exceeds the limit
+     */
+    static Optional<MutableDBOptions> changeOfManifest(long maxBytes, int growthPercent) {
+        try {
+            Constructor<MutableDBOptions> fromText =
+                    MutableDBOptions.class.getDeclaredConstructor(String[].class, String[].class);
+            fromText.setAccessible(true);
+            return Optional.of(fromText.newInstance(
+                    new String[] {"max_manifest_file_size", "max_manifest_space_amp_pct"},
+                    new String[] {Long.toString(maxBytes), Integer.toString(growthPercent)}));
         } catch (ReflectiveOperationException | RuntimeException notInThisVersion) {
             return Optional.empty();
         }

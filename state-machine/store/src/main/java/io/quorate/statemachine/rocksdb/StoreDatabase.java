@@ -313,6 +313,7 @@ final class StoreDatabase implements AutoCloseable {
             throw new IllegalStateException("a backup, a check or a query still reads an earlier state; try again");
         }
         blobs.rewriteAll(budgetBytes);
+        new ObsoleteFiles(db, options, committed::closeSpareCursor).remove();
     }
 
     /** Returns true if the live rows fit into the budget, and into three quarters of the store. It reads no more than that. */
