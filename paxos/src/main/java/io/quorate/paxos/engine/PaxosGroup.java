@@ -388,6 +388,19 @@ final class PaxosGroup implements ConsensusGroup {
     }
 
     @Override
+    public CompletableFuture<Void> compactedFilesGone() {
+        try {
+            return disk.eraseDropped();
+        } catch (AcceptorLogException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** {@link #compactedFilesGone} rewrites the log, so no entry depends on where a segment ends. */
+    @Override
+    public void closeSegment() {}
+
+    @Override
     public Membership membership() {
         return membership;
     }

@@ -29,11 +29,14 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * The acceptor log without its thread: recovery, durable writes and collection, as blocking calls from one thread at a time. Any thread
- * may use the {@link #index}, a {@link #reader}, {@link #encode} and {@link #failure}.
+ * may use the {@link #index}, a {@link #reader}, {@link #encode}, {@link #requestRewrite} and {@link #failure}.
  *
  * <p>Segments are deleted oldest first. So a record that replaces or drops others outlives them, and replaying whatever segments are left
  * gives the same index.
@@ -53,6 +56,14 @@ final class AcceptorFiles {
 
     /** The records of the oldest segment that its collection has not looked at yet. */
     private final Deque<Key> toMove = new ArrayDeque<>();
+
+    private final Queue<CompletableFuture<Void>> requestedRewrites = new ConcurrentLinkedQueue<>();
+
+    /** The rewrites that have begun, oldest first. */
+    private final Deque<Rewrite> rewrites = new ArrayDeque<>();
+
+    /** A rewrite is done when the log begins at {@code first}. */
+    private record Rewrite(Lsn first, CompletableFuture<Void> done) {}
 
     private final List<String> mended;
     private SegmentedLog log;
@@ -125,13 +136,41 @@ final class AcceptorFiles {
         }
     }
 
+    /** Makes the collection of all present segments due. When the future completes, no file has a record that is dead now. */
+    CompletableFuture<Void> requestRewrite() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        requestedRewrites.add(done);
+        return done;
+    }
+
     boolean isCollectionDue() {
-        return failure.isEmpty() && (!toMove.isEmpty() || index.isCollectionDue());
+        return failure.isEmpty()
+                && (!toMove.isEmpty()
+                        || !requestedRewrites.isEmpty()
+                        || !rewrites.isEmpty()
+                        || index.isCollectionDue());
+    }
+
+    private void beginRewrite() throws IOException {
+        log.endSegment();
+        append(List.of(encode(new Header(owner, log.first()))));
+        rewrites.add(new Rewrite(log.segmentStart(indexed), requestedRewrites.remove()));
+    }
+
+    private void failRewrites(AcceptorLogException cause) {
+        rewrites.forEach(rewrite -> rewrite.done().completeExceptionally(cause));
+        rewrites.clear();
+        while (!requestedRewrites.isEmpty()) {
+            requestedRewrites.remove().completeExceptionally(cause);
+        }
     }
 
     /** Moves about so many bytes of the oldest segment's live records to the end, and deletes the segment once it has none. */
     void collect(long budgetBytes) throws AcceptorLogException {
         try {
+            if (!requestedRewrites.isEmpty()) {
+                beginRewrite();
+            }
             if (toMove.isEmpty()) {
                 toMove.addAll(index.liveInOldest());
             }
@@ -146,6 +185,9 @@ final class AcceptorFiles {
             index.checkOldestIsDead();
             log.truncateBefore(first);
             index.dropBefore(first);
+            while (!rewrites.isEmpty() && rewrites.element().first().compareTo(first) <= 0) {
+                rewrites.remove().done().complete(null);
+            }
         } catch (IOException e) {
             throw fail(e);
         }
@@ -153,6 +195,7 @@ final class AcceptorFiles {
 
     /** Records where the log ends, so that the next start notices if any of it is missing. */
     void close() throws AcceptorLogException {
+        failRewrites(closed());
         if (failure.isEmpty()) {
             try {
                 if (!log.checkpoint().equals(log.last())) {
@@ -177,6 +220,7 @@ final class AcceptorFiles {
         AcceptorLogException named = AcceptorLogException.of(path(), cause);
         failure = Optional.of(named);
         toMove.clear();
+        failRewrites(named);
         try {
             if (log != null) {
                 log.close();

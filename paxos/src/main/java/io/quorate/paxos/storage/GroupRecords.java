@@ -8,6 +8,7 @@ import java.io.Closeable;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** One open group's part of the {@link AcceptorLog}. One thread at a time appends; any thread may call the other methods. */
@@ -85,6 +86,19 @@ public final class GroupRecords implements Closeable {
         if (sender.failure().isPresent()) {
             throw sender.failure().get();
         }
+    }
+
+    /**
+     * Removes the votes that this group has dropped from the disk. All groups share the files, so this copies the live records of every group.
+     * It blocks as {@link #flush} does.
+     *
+     * @return completes on the writer's thread when the files that held those votes are deleted
+     */
+    public CompletableFuture<Void> eraseDropped() throws AcceptorLogException {
+        flush();
+        CompletableFuture<Void> done = files.requestRewrite();
+        flush(); // This wakes the writer, or finds that it has stopped.
+        return done;
     }
 
     /** Stops the calls of the listener, except for one that has begun. Does not block; queued records are still written. */

@@ -27,6 +27,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -99,6 +100,21 @@ class AcceptorDamageTest {
                         .hasMessageContaining("Do not repair it");
             }
         }
+    }
+
+    @Test
+    void aRewriteReplacesEverySegmentAndKeepsTheLiveVotes() throws IOException {
+        List<Vote> live = read(0, SLOTS - 1);
+        List<String> before = List.copyOf(disk.segments());
+
+        CompletableFuture<Void> done = files.requestRewrite();
+        collectAll();
+
+        assertThat(done).isCompleted();
+        assertThat(disk.segments()).doesNotContainAnyElementsOf(before);
+        files.close();
+        files = open(disk);
+        assertThat(read(0, SLOTS - 1)).hasSize(SLOTS).isEqualTo(live);
     }
 
     @Test

@@ -115,14 +115,14 @@ public interface ConsensusGroup {
     /** Deletes the log up to {@link GroupListener#compactableUpTo}. The node calls this after each checkpoint. */
     CompletableFuture<Void> compact(Duration timeout);
 
-    /** Completes when the files that {@link #compact} has given up so far have left the disk. */
+    /** Completes when the entries that {@link #compact} has given up so far are in no file. It may block, and may rewrite the log. */
     default CompletableFuture<Void> compactedFilesGone() {
         return CompletableFuture.completedFuture(null);
     }
 
     /** Lets later entries begin a new file, so that {@link #compact} can delete all earlier ones from the disk. It blocks. */
     default void closeSegment() {
-        throw new UnsupportedOperationException("only a Raft shard can be purged");
+        throw new UnsupportedOperationException("this engine cannot be purged");
     }
 
     Membership membership();

@@ -215,6 +215,19 @@ final class LogWriter {
         }
     }
 
+    void endSegment() throws IOException {
+        lock.lock();
+        try {
+            alone(() -> {
+                if (contents.lastLsn() >= open.firstLsn()) {
+                    startSegment();
+                }
+            });
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private interface Work {
         void run() throws IOException;
     }

@@ -140,6 +140,12 @@ public final class SegmentedLog implements Closeable {
         writer.syncAndMark();
     }
 
+    /** Seals the open segment unless it is empty, so that {@link #truncateBefore} can remove all entries so far. */
+    @Internal
+    public void endSegment() throws IOException {
+        writer.endSegment();
+    }
+
     /** The first entry that can be read, or would be if there were one. */
     public Lsn first() {
         long open = writer.written().firstLsn(); // first: it may be sealed meanwhile
