@@ -64,6 +64,9 @@ public final class CommittedLog implements SlotJournal, SerialWork.Source {
     /** Since the replica was opened. */
     private boolean hasWritten;
 
+    /** What slots needed at the last checkpoint that was published since the opening. Guarded by {@link #segments}. */
+    private Optional<SlotNeed> publishedNeed = Optional.empty();
+
     private boolean fetching;
     /** What was missing and came from another member. */
     private List<LogEntry> fetched = List.of();
@@ -103,6 +106,7 @@ public final class CommittedLog implements SlotJournal, SerialWork.Source {
                 beginAnew();
                 failure = Optional.empty();
                 hasWritten = false;
+                publishedNeed = Optional.empty();
                 need = needThere;
                 applied = checkpointThere.value();
                 checkpoint = checkpointThere;
@@ -369,10 +373,46 @@ public final class CommittedLog implements SlotJournal, SerialWork.Source {
                         .map(SlotNeed::since)
                         .collect(Collectors.toSet());
             }
+            publishedNeed = needThere;
             segments.keepOnly(spans);
             if (needThere.filter(segments::isOpen).isPresent()) {
                 segments.forgetBefore(needThere.get().first());
             }
+        }
+    }
+
+    /** Returns the first of the application's commands up to an entry that a slot still needs from these files. It blocks. */
+    public Optional<Lsn> firstNeededCommand(Lsn upTo) throws IOException {
+        Optional<SlotNeed> now;
+        synchronized (this) {
+            now = need;
+        }
+        return now.isEmpty()
+                ? Optional.empty()
+                : segments.firstCommand(now.get().first(), upTo);
+    }
+
+    /**
+     * Removes the application's commands up to an entry from the files, unless the last checkpoint needs one of them. It blocks.
+     *
+     * @return true if the files have none of them
+     */
+    public boolean eraseCommands(Lsn upTo) throws IOException {
+        synchronized (segments) {
+            Optional<SlotNeed> kept = publishedNeed.filter(segments::isOpen);
+            if (kept.isPresent()
+                    && segments.firstCommand(kept.get().first(), upTo).isEmpty()
+                    && segments.copyNeeded(kept.get())) {
+                try {
+                    segments.replaceByCopy(kept.get());
+                } catch (IOException e) {
+                    failed(e);
+                    work.rest();
+                    throw e;
+                }
+            }
+            return !segments.hasClosedSpans()
+                    && segments.firstCommand(Lsn.ZERO, upTo).isEmpty();
         }
     }
 

@@ -5,6 +5,7 @@ import io.quorate.statemachine.store.metrics.BucketTimer;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.io.Directory;
+import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogTruncatedException;
 import io.quorate.wal.log.Lsn;
@@ -23,6 +24,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +38,14 @@ public final class SlotSegments {
     private static final LogLimits LIMITS = new LogLimits(64 << 20, Duration.ofHours(1), Duration.ofSeconds(1));
     /** The name of a span while it is deleted. */
     private static final String GONE = "gone";
+
+    /** Ends the name of a span's shortened copy. The copy is complete if the span itself is missing, and obsolete otherwise. */
+    private static final String COPY = ".copy";
+
+    private static final SliceLimits STEP = new SliceLimits(10_000, 4 << 20);
+
+    /** Keeps readers out while a span's directory is replaced. */
+    private final ReadWriteLock replacing = new ReentrantReadWriteLock();
 
     private record Span(Lsn since, SegmentedLog entries) {}
 
@@ -103,7 +114,7 @@ public final class SlotSegments {
 
     /** Whether a span was begun here. */
     boolean exists(SlotNeed need) {
-        return directories.exists(nameOf(need.since()));
+        return directories.exists(nameOf(need.since())) || directories.exists(nameOf(need.since()) + COPY);
     }
 
     boolean isOpen(SlotNeed need) {
@@ -113,6 +124,7 @@ public final class SlotSegments {
     /** Opens what there is of a span that was begun. */
     void resume(SlotNeed need) throws IOException {
         close();
+        settleCopy(nameOf(need.since()));
         SegmentedLog found = openRepaired(need);
         found.mended().forEach(what -> log.info("[{}] {}", identity.shard(), what));
         open = Optional.of(new Span(need.since(), found));
@@ -138,6 +150,7 @@ public final class SlotSegments {
     /** Deletes a span. */
     void delete(SlotNeed need) throws IOException {
         close();
+        settleCopy(nameOf(need.since()));
         delete(nameOf(need.since()));
     }
 
@@ -161,6 +174,11 @@ public final class SlotSegments {
     void keepOnly(Set<Lsn> spans) throws IOException {
         if (open.filter(span -> !spans.contains(span.since())).isPresent()) {
             close();
+        }
+        for (String name : directories.names()) {
+            if (name.endsWith(COPY)) {
+                settleCopy(name.substring(0, name.length() - COPY.length()));
+            }
         }
         for (String name : directories.names()) {
             if (spans.stream().map(SlotSegments::nameOf).noneMatch(name::equals)) {
@@ -214,8 +232,99 @@ public final class SlotSegments {
         }
     }
 
+    /**
+     * Copies the open span from the first needed entry on. Unlike {@link #forgetBefore}, this can cut inside a segment. The span is unchanged
+     * until {@link #replaceByCopy}, and nothing may be appended before that.
+     *
+     * @return false if there is nothing to copy
+     */
+    boolean copyNeeded(SlotNeed need) throws IOException {
+        SegmentedLog entries = open.orElseThrow().entries();
+        Lsn first = need.first().compareTo(entries.first()) > 0 ? need.first() : entries.first();
+        if (first.compareTo(entries.last()) > 0) {
+            return false;
+        }
+        String name = nameOf(need.since());
+        settleCopy(name);
+        directories.create(name + COPY);
+        try (SegmentedLog copy = SegmentedLog.open(directories.open(name + COPY), identity, limits, first, executor)) {
+            Lsn next = first;
+            while (next.compareTo(entries.last()) <= 0) {
+                List<LogEntry> step = entries.read(next, STEP);
+                copy.append(step, Durability.NONE);
+                next = step.getLast().lsn().next();
+            }
+            copy.sync();
+        } catch (IOException e) {
+            settleCopy(name);
+            throw e;
+        }
+        directories.sync();
+        return true;
+    }
+
+    /** Puts the result of {@link #copyNeeded} in the place of the open span. After a failure, the caller must close and resume the span. */
+    void replaceByCopy(SlotNeed need) throws IOException {
+        String name = nameOf(need.since());
+        replacing.writeLock().lock();
+        try {
+            open.orElseThrow().entries().close();
+            delete(name);
+            settleCopy(name);
+            open = Optional.of(new Span(need.since(), open(need, need.first())));
+        } finally {
+            replacing.writeLock().unlock();
+        }
+    }
+
+    private void settleCopy(String name) throws IOException {
+        if (directories.exists(name + COPY)) {
+            if (directories.exists(name)) {
+                directories.delete(name + COPY);
+            } else {
+                directories.rename(name + COPY, name);
+                directories.sync();
+            }
+        }
+    }
+
+    /** Returns the first command of the application in a range of the open span, both ends included. */
+    Optional<Lsn> firstCommand(Lsn from, Lsn upTo) throws IOException {
+        Lsn next = open.map(span -> span.entries().first())
+                .filter(first -> first.compareTo(from) > 0)
+                .orElse(from);
+        while (next.compareTo(upTo) <= 0) {
+            List<LogEntry> entries = read(next, STEP);
+            if (entries.isEmpty()) {
+                break;
+            }
+            for (LogEntry entry : entries) {
+                if (entry.kind() == EntryKind.USER && entry.lsn().compareTo(upTo) <= 0) {
+                    return Optional.of(entry.lsn());
+                }
+            }
+            next = entries.getLast().lsn().next();
+        }
+        return Optional.empty();
+    }
+
+    /** Returns true if there are files besides those of the open span. */
+    boolean hasClosedSpans() throws IOException {
+        Optional<String> current = open.map(span -> nameOf(span.since()));
+        return directories.names().stream().anyMatch(name -> !current.equals(Optional.of(name)));
+    }
+
     /** Entries of any kind from an LSN on; empty if that is not here. */
     List<LogEntry> read(Lsn from, SliceLimits limits) throws IOException {
+        replacing.readLock().lock();
+        try {
+            return readOpen(from, limits);
+        } finally {
+            replacing.readLock().unlock();
+        }
+    }
+
+    private List<LogEntry> readOpen(Lsn from, SliceLimits limits) throws IOException {
         Optional<Span> span = open;
         if (span.isEmpty() || from.compareTo(span.get().entries().first()) < 0) {
             return List.of();

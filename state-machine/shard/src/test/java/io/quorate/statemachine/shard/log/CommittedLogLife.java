@@ -152,6 +152,16 @@ final class CommittedLogLife {
         if (!makesDurable || madeDurable(position)) {
             goOn();
             publish(position, need);
+            if (need.isPresent() && random.nextInt(3) == 0) {
+                purge(need.get());
+            }
+        }
+    }
+
+    private void purge(SlotNeed need) throws IOException {
+        Lsn confirmed = new Lsn(need.first().value() - 1);
+        if (log.eraseCommands(confirmed)) {
+            assertThat(log.segments().firstCommand(Lsn.ZERO, confirmed)).isEmpty();
         }
     }
 
