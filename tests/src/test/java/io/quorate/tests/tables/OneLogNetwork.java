@@ -15,6 +15,13 @@ abstract class OneLogNetwork implements MessageSender.Network {
 
     final List<String> reported = new ArrayList<>();
 
+    long journalLimitBytes = Long.MAX_VALUE;
+
+    @Override
+    public long journalLimitBytes() {
+        return journalLimitBytes;
+    }
+
     @Override
     public long wallClockMillis() {
         return 0;

@@ -51,6 +51,11 @@ public interface MessageSender {
         /** Returns the last entry that all standbys of a shard have; empty if it has none. */
         CompletableFuture<Optional<Lsn>> confirmedByStandbys(ShardId shard);
 
+        /** Returns how large each of the sender's two journals may be, so that they fit on the nodes of its members. */
+        default long journalLimitBytes() {
+            return Long.MAX_VALUE;
+        }
+
         /** Makes a possible loss known to the operator. A repeat changes nothing. */
         CompletableFuture<Void> reportLoss(UUID id, String description);
     }

@@ -1,7 +1,9 @@
 package io.quorate.tables.courier;
 
 import io.quorate.tables.messages.MessageLedger;
+import io.quorate.tables.wire.Counts.JournalHead;
 import io.quorate.tables.wire.Counts.Load;
+import io.quorate.tables.wire.Messages.Forget;
 import io.quorate.topology.ShardId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +18,9 @@ final class CountRounds {
     private static final long ROUND_MILLIS = 2000;
     /** A larger route is compared less often, because the number of queries grows with its square. */
     private static final int SHARDS_PER_ROUND = 8;
+
+    /** A journal may exceed its limit by this share, so that rows leave it in groups. */
+    private static final int SLACK_DIVISOR = 16;
 
     private final CountCheck check;
     private long roundAtMillis = Long.MIN_VALUE;
@@ -69,12 +74,32 @@ final class CountRounds {
                         .filter(lane -> lane.isSteady(nowMillis))
                         .map(Lane::receiver)
                         .toList();
-                tidying = own.thenCompose(ledger -> check.tidy(ledger, peers, steady));
+                tidying = own.thenCompose(
+                        ledger -> check.tidy(ledger, peers, steady).thenCompose(_ -> fitJournals(ledger)));
             }
             auditing = !due.isEmpty() && due.size() == lanes.size()
                     ? audit(own, compared)
                     : CompletableFuture.completedFuture(false);
         }
+    }
+
+    /**
+     * Trims the journals to what the members' nodes have room for, even if a peer may still need the rows. The limit is part of the logged
+     * command, so all replicas trim alike.
+     */
+    private CompletableFuture<Void> fitJournals(MessageLedger own) {
+        long largestBytes =
+                own.journals().stream().mapToLong(JournalHead::bytes).max().orElse(0);
+        long limitBytes = largestBytes == 0 ? Long.MAX_VALUE : check.network().journalLimitBytes();
+        return largestBytes - limitBytes > limitBytes / SLACK_DIVISOR
+                ? forget(new Forget(limitBytes, Long.MAX_VALUE, List.of(), limitBytes))
+                : CompletableFuture.completedFuture(null);
+    }
+
+    private CompletableFuture<Void> forget(Forget rule) {
+        return check.commit(check.self(), rule)
+                .thenCompose(
+                        more -> Forget.ANSWER.decode(more) ? forget(rule) : CompletableFuture.completedFuture(null));
     }
 
     /** Any shard may know the origin of a message, so an audit needs them all. */

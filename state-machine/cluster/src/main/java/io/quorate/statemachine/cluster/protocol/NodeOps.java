@@ -78,8 +78,17 @@ public final class NodeOps {
      * @param spareBytes how much the node can take without coming near its disk reserve
      * @param receivableBytes the size of the largest copy that it accepts
      * @param copyBytes the size of a copy of its replica; 0 if it has none
+     * @param journalBytes how large each journal of messages on the node may be; 0 from a node before release 0.10
      */
-    public record Space(long spareBytes, long receivableBytes, long copyBytes) {
+    public record Space(
+            long spareBytes,
+            long receivableBytes,
+            long copyBytes,
+            @IfSet long journalBytes) {
+        public Space(long spareBytes, long receivableBytes, long copyBytes) {
+            this(spareBytes, receivableBytes, copyBytes, 0);
+        }
+
         public DiskSpace disk() {
             return DiskSpace.ofReported(spareBytes, receivableBytes);
         }

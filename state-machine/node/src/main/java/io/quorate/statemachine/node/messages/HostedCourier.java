@@ -135,6 +135,11 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
     }
 
     @Override
+    public long journalLimitBytes() {
+        return peers.journalLimitBytes(replica.status().peers());
+    }
+
+    @Override
     public CompletableFuture<Void> reportLoss(UUID id, String description) {
         return waking(peers.reportLoss(shard, id, description));
     }

@@ -3,10 +3,12 @@ package io.quorate.statemachine.node.messages;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.ship.ArchiveTarget;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.route.MessageSender;
+import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Lsn;
@@ -30,10 +32,19 @@ final class PeerFacts {
 
     private final ModuleContext node;
     private final Executor threads;
+    private final JournalLimits journals;
 
     PeerFacts(ModuleContext node) {
         this.node = node;
         this.threads = node.threads().pool(node.self().node() + "-message-peers", THREADS, ThreadOwner.Stop.INTERRUPT);
+        NodeOps.SpaceFor any = new NodeOps.SpaceFor(ShardId.METADATA);
+        this.journals = new JournalLimits(
+                address -> ask(calls -> calls.call(address, NodeOps.SPACE, any, TIMEOUT)), System::nanoTime);
+    }
+
+    /** As {@link JournalLimits#of}. */
+    long journalLimitBytes(List<Peer> members) {
+        return journals.of(members);
     }
 
     CompletableFuture<Optional<UUID>> logOf(ShardId shard) {

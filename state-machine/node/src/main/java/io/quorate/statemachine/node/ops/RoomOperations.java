@@ -47,7 +47,11 @@ final class RoomOperations {
     NodeOps.Space space(NodeOps.SpaceFor request) {
         HostSpace space = shards.get().space();
         DiskSpace disk = space.measure();
-        return new NodeOps.Space(disk.spareBytes(), disk.receivableBytes(), space.copyBytes(request.shard()));
+        return new NodeOps.Space(
+                disk.spareBytes(),
+                disk.receivableBytes(),
+                space.copyBytes(request.shard()),
+                space.journalLimitBytes(disk));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.store.apply.AppliedState;
@@ -16,6 +17,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReplicaProblem;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -119,6 +121,17 @@ public final class HostSpace {
             sizes.put(shard, copyBytes(shard));
         }
         return sizes;
+    }
+
+    /** Returns how large each journal of messages on this node may be, as {@link JournalBudget} decides. */
+    public long journalLimitBytes(DiskSpace space) {
+        List<ShardId> senders = served.all().stream()
+                .filter(hosted -> hosted.driver().state().application() instanceof MessageSender)
+                .map(hosted -> hosted.shard().descriptor().shard())
+                .toList();
+        Map<ShardId, Long> sizes = senders.isEmpty() ? Map.of() : copySizes();
+        return JournalBudget.limitBytes(
+                senders.stream().map(shard -> sizes.getOrDefault(shard, 0L)).toList(), space.spareBytes());
     }
 
     /** Returns the size of each replica's newest checkpoint, by the name of its shard. */
