@@ -62,6 +62,7 @@ public record ClusterFinding(
         PRIMARY_FENCED(Severity.CRITICAL),
         POSSIBLE_LOSS(Severity.WARNING),
         STRIPES_LOST(Severity.WARNING),
+        DISK_FULL(Severity.WARNING),
         NODE_DOWN(Severity.WARNING),
         NODE_STARTING(Severity.WARNING),
         NODE_NOT_SERVING(Severity.WARNING),

@@ -112,9 +112,14 @@ final class ClusterJudge {
             return new ClusterStatus(cluster, List.of(), List.of(), monitor, only);
         }
         if (!hasMetadata) {
-            findings.add(slow.unavailableMetadata(Optional.of(ShardId.METADATA.value())
+            Optional<ShardCondition> metadata = Optional.of(ShardId.METADATA.value())
                     .filter(replicas::containsKey)
-                    .map(this::conditionOf)));
+                    .map(this::conditionOf);
+            ClusterFinding unavailable = slow.unavailableMetadata(metadata);
+            findings.add(stoppedReplicas
+                    .actionsWithoutMetadata(metadata)
+                    .map(unavailable::withActions)
+                    .orElse(unavailable));
         }
         List<ClusterStatus.Node> nodes = judgeNodes();
         census.nodes().forEach(this::addReported);

@@ -156,6 +156,10 @@ final class DefaultActions {
             case STRIPES_LOST ->
                 List.of(giveUp("raid", "delete", shard, "{name}")
                         .explained("Unless you can bring back a disk with its chunks, delete the file."));
+            case DISK_FULL ->
+                List.of(
+                        WAIT.explained("Wait while the node releases deleted rows, old checkpoints, log and journals."),
+                        inspect("If the disk stays full, enlarge it, or free the space that disk_full lists."));
             case NODE_DOWN ->
                 List.of(
                         start(node),

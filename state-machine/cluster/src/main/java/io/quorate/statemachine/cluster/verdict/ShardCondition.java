@@ -11,6 +11,7 @@ import io.quorate.wal.log.ReplicaProblem;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -141,6 +142,11 @@ public record ShardCondition(
         return isMultiMaster()
                 ? workingVoters().count() == 1
                 : workingVoters().filter(replica -> !isBehind(replica)).count() <= majority();
+    }
+
+    /** Returns whether it could serve with the voters that pass a test. */
+    boolean hasEnoughVoters(Predicate<Member> available) {
+        return voters().filter(available).count() >= (isMultiMaster() ? 1 : majority());
     }
 
     private Stream<ReplicaStatus> workingVoters() {

@@ -2,8 +2,10 @@ package io.quorate.statemachine.cluster.verdict;
 
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.ReplicaProblem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +28,9 @@ record StoppedReplicas(Map<String, NodeStatus> serving) {
         if (differing.isPresent()) {
             return differing.get().actions();
         }
+        if (lacksOnlySpace(shard)) {
+            return actionsOnFullDisk(shard).orElseThrow();
+        }
         if (shard.haltedAt().isPresent() && !shard.name().equals(ShardId.METADATA.value())) {
             return DefaultActions.ofHaltedShard(shard, shard.haltedAt().get());
         }
@@ -38,6 +43,35 @@ record StoppedReplicas(Map<String, NodeStatus> serving) {
         return isOnlyDamaged(shard)
                 ? DefaultActions.ofDamagedShard(shard.name())
                 : DefaultActions.of(Code.SHARD_DOWN, "", shard.name());
+    }
+
+    /** Returns the steps for metadata that cannot be read, if full disks explain that. */
+    Optional<List<NextAction>> actionsWithoutMetadata(Optional<ShardCondition> metadata) {
+        return metadata.filter(this::lacksOnlySpace).flatMap(this::actionsOnFullDisk);
+    }
+
+    /** Returns true if the shard would have enough voters once its full disks have room, so that no node needs to be declared lost. */
+    private boolean lacksOnlySpace(ShardCondition shard) {
+        return actionsOnFullDisk(shard).isPresent()
+                && shard.hasEnoughVoters(
+                        member -> member.works() || actionsOnFullDisk(member).isPresent());
+    }
+
+    private Optional<List<NextAction>> actionsOnFullDisk(ShardCondition shard) {
+        return shard.members().stream()
+                .filter(member -> !member.works())
+                .flatMap(member -> actionsOnFullDisk(member).stream())
+                .findFirst();
+    }
+
+    /** Returns the steps that free a member's disk, if that is full. A node of release 0.9 says so only in its replica's problem. */
+    Optional<List<NextAction>> actionsOnFullDisk(ShardCondition.Member member) {
+        return findingOn(member.node(), "", Code.DISK_FULL)
+                .map(ClusterFinding::actions)
+                .or(() -> member.replica()
+                        .flatMap(ReplicaStatus::classifiedProblem)
+                        .filter(problem -> problem.kind() == ReplicaProblem.Kind.DISK_FULL)
+                        .map(_ -> DefaultActions.of(Code.DISK_FULL, member.node(), "")));
     }
 
     /** A long entry stops all replicas at once, although no node is lost. */

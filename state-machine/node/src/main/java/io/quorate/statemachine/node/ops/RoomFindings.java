@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Gives notice while a replica that fell behind the log could not receive a checkpoint, which must fit beside its present state. */
+/** Reports a full disk. Before that, it gives notice while a replica that fell behind the log could not receive a checkpoint, which must fit beside its present state. */
 public final class RoomFindings {
     /** A disk without room for a smaller copy is about to reach its reserve, which is reported by itself. */
     static final long MIN_COPY_BYTES = 8 << 20;
@@ -26,6 +26,9 @@ public final class RoomFindings {
     private RoomFindings() {}
 
     static Optional<ClusterFinding> of(NodeId node, ShardHost host) {
+        if (host.space().isFull()) {
+            return Optional.of(FullDiskFinding.of(node, host.space().usage()));
+        }
         DiskSpace disk = host.space().measure();
         List<Replica> replicas = new ArrayList<>();
         host.space().copySizes().forEach((shard, bytes) -> {

@@ -148,6 +148,19 @@ public final class HostSpace {
         return sizes;
     }
 
+    /** Returns true if the disk is below its reserve, or a replica has run out of space and still waits for room. */
+    public boolean isFull() {
+        return disk.isFull()
+                || served.all().stream().anyMatch(hosted -> hosted.shard().ranOutOfSpace())
+                || served.multiMaster().stream()
+                        .anyMatch(replica -> replica.health().ranOutOfSpace());
+    }
+
+    /** Measures what holds the space of the disk. It reads the directories of all replicas. */
+    public DiskUsage usage() {
+        return DiskUsage.of(directory, served, disk);
+    }
+
     /** Returns why a shard that this node leads takes no writes because of the log that it retains. */
     public Optional<String> retentionProblem(UUID group) {
         return served.find(group).flatMap(hosted -> hosted.shard().retention().problem());

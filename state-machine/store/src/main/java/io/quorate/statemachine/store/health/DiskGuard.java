@@ -31,6 +31,7 @@ public final class DiskGuard implements CopyRoom {
     private FileStore fileStore;
 
     private LongSupplier freeBytes = this::askFileSystem;
+    private volatile OptionalLong capacityBytes = OptionalLong.empty();
 
     private volatile boolean full;
     private volatile long usableBytes = Long.MAX_VALUE;
@@ -63,8 +64,16 @@ public final class DiskGuard implements CopyRoom {
     }
 
     /** Replaces the file system's answer, so that a test can have a small disk without mounting one. */
-    public synchronized void measureWith(LongSupplier free) {
+    public synchronized void measureWith(long capacity, LongSupplier free) {
+        capacityBytes = OptionalLong.of(capacity);
         freeBytes = free;
+    }
+
+    /** Returns how much of the file system is in use, by this node or by anything else. */
+    public long usedBytes() {
+        return capacityBytes.isPresent()
+                ? capacityBytes.getAsLong() - usableBytes
+                : directory.toFile().getTotalSpace() - directory.toFile().getFreeSpace();
     }
 
     public boolean isFull() {
