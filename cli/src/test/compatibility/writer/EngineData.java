@@ -27,7 +27,7 @@ final class EngineData {
         run("shards create plain --consensus paxos" + at);
         run("shards create coded --consensus paxos --coding 2 --application tally" + at);
         firstCoded = run("slots create coded reader" + at).path("lsn").asLong() + 1;
-        run("shards create lww --consensus gossip" + at);
+        run("shards create lww --consensus gossip --conflicts lww" + at);
         run("shards create siblings --consensus gossip --conflicts siblings --max-siblings 7 --max-drift 2m" + at);
         run("shards create merged --consensus gossip --conflicts merge:letters" + at);
         GOSSIP.forEach(shard -> run("kv put " + shard + " deleted 1 --concern all" + at));

@@ -29,7 +29,7 @@ public final class Program {
     public static void main(String[] args) throws Exception {
         NodeBuilder node = QuorateNode.builder("n1", args[2], Path.of(args[1]))
                 .bootstrap(List.of(args[2]))
-                .initialShard("lww", "kv", Consensus.GOSSIP)
+                .initialShard("lww", "kv", Consensus.GOSSIP.with("conflicts", "lww"))
                 .initialShard("siblings", "kv", Consensus.GOSSIP.with("conflicts", "siblings"));
         try (QuorateServer server = QuorateServer.builder(node).start();
                 QuorateClient client = QuorateClient.of(args[2])) {

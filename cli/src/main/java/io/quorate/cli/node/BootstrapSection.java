@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.merge.ConflictPolicy;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,10 +50,21 @@ final class BootstrapSection {
                     return text;
                 })
                 .orElse("kv");
-        Consensus engine = item.optional("consensus", BootstrapSection::engine).orElse(Consensus.RAFT);
+        Consensus named = item.optional("consensus", BootstrapSection::engine).orElse(Consensus.RAFT);
+        Consensus engine = item.optional(ConflictPolicy.CONFLICTS, rule -> withRule(named, rule))
+                .orElse(named);
         item.refuseTheRest();
         return name.flatMap(shard -> item.checked(
                 "name", item.lineOf("name"), () -> new BootstrapPlan.InitialShard(shard, application, engine)));
+    }
+
+    private static Consensus withRule(Consensus engine, String rule) {
+        if (!engine.isMultiMaster()) {
+            throw new IllegalArgumentException("only a shard with 'consensus: gossip' has a conflict policy");
+        }
+        Consensus chosen = engine.with(ConflictPolicy.CONFLICTS, rule);
+        ConflictPolicy.of(chosen.options());
+        return chosen;
     }
 
     private static Consensus engine(String text) {

@@ -99,7 +99,7 @@ class GossipCommandsTest {
     @Tag("integration")
     @Test
     void aLoneReplicaServesAfterARestartAndItsConflictsCanBeResolved() throws IOException {
-        nodes.init(3).run("shards create carts --consensus gossip --conflicts siblings");
+        nodes.init(3).run("shards create carts --consensus gossip");
         for (int node = 1; node <= 3; node++) {
             at(node, "kv put carts ready" + node + " yes --concern all");
         }
@@ -111,7 +111,7 @@ class GossipCommandsTest {
         nodes.stop("n1");
         nodes.start("n2");
         String second = at(2, "kv put carts ann pears");
-        assertThat(second).startsWith("on n2,");
+        assertThat(second).startsWith("on n2, concern one,");
         at(2, "crdt counter carts visits --by 3");
         assertThat(attempt(2, "kv get carts ann --timeout 3s --token " + first).status())
                 .isEqualTo(ExitCode.UNAVAILABLE.status());

@@ -152,10 +152,10 @@ public final class Plan {
                     + form.application().get());
         }
         Consensus engine = before.consensus().orElse(Consensus.RAFT);
-        if (!form.consensus().orElse(engine).equals(engine)) {
-            throw new IllegalArgumentException("shard " + shard + " has consensus engine " + engine
+        if (!form.consensus().orElse(engine).isMetBy(engine)) {
+            throw new IllegalArgumentException("shard " + shard + " has consensus engine " + engine.explicit()
                     + ", which cannot be changed: name a new shard for "
-                    + form.consensus().get());
+                    + form.consensus().get().forNewShard());
         }
         if (form.members().isEmpty()) {
             if (form.voters() != before.voters()) {

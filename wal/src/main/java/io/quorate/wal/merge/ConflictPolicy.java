@@ -55,7 +55,8 @@ public record ConflictPolicy(Rule rule, Optional<String> function, int maxSiblin
     }
 
     /**
-     * Reads a shard's options. The defaults are last writer wins, 100 siblings and a drift of one minute.
+     * Reads a shard's stored options. The defaults are 100 siblings and a drift of one minute. A new shard always stores its rule; one
+     * that has none was created when last writer wins was the default, and keeps that rule.
      *
      * @throws IllegalArgumentException if an option is unknown or has a bad value
      */

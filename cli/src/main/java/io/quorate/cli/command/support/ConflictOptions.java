@@ -18,7 +18,7 @@ public final class ConflictOptions {
             converter = Rule.class,
             description =
                     "What a gossip shard does with concurrent puts: lww (the last writer wins), siblings (keeps them all) or"
-                            + " merge:NAME (your merge function). Default: lww")
+                            + " merge:NAME (your merge function). Default: siblings")
     private String rule;
 
     @Option(

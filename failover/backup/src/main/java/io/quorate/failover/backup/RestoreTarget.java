@@ -35,7 +35,7 @@ record RestoreTarget(List<NodeRecord> nodes) {
                         Optional.of(Math.min(wantedVoters(shard), nodes.size())),
                         sameNames ? voters : List.of(),
                         preloaded,
-                        engine,
+                        preloaded ? engine : engine.explicit(),
                         false)
                 .loading(shard.diskBytes());
     }

@@ -111,8 +111,10 @@ public final class ClusterOperations {
         RouteOperations.checkNameFree(metadata, shard, known);
         Generation generation = facts.nextGeneration(
                 shard, known.map(record -> record.descriptor().generation()), metadata.generation());
+        // A state that is loaded into the shard was written under the conflict rule of its source.
+        Consensus stored = request.preloaded() ? consensus : consensus.forNewShard();
         ShardDescriptor descriptor = DescriptorJson.parse(() -> new ShardDescriptor(
-                cluster, shard, generation, application, applyVersion, standby, members(request), consensus));
+                cluster, shard, generation, application, applyVersion, standby, members(request), stored));
         new RoomForShard(spaces, request).require(descriptor.peers());
         ShardRecord empty = new ShardRecord(descriptor, ShardRecord.State.CREATING, Set.of());
         ShardRecord record = request.preloaded() ? empty.on(ShardRecord.AWAITED) : empty;
@@ -164,11 +166,12 @@ public final class ClusterOperations {
                     "shard " + descriptor.shard() + " exists, with application " + descriptor.application()
                             + (descriptor.standby() ? ", created as a standby" : ""));
         }
-        if (!descriptor.consensus().equals(consensus)) {
+        if (!consensus.isMetBy(descriptor.consensus())) {
             throw new AdminException(
                     "EXISTS",
-                    "shard " + descriptor.shard() + " exists with consensus engine " + descriptor.consensus()
-                            + ", which cannot be changed to " + consensus);
+                    "shard " + descriptor.shard() + " exists with consensus engine "
+                            + descriptor.consensus().explicit() + ", which cannot be changed to "
+                            + consensus.forNewShard());
         }
         return known;
     }
