@@ -5,6 +5,8 @@ import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.OtherCluster;
+import io.quorate.cli.command.support.OtherClusterOptions;
 import io.quorate.cli.command.support.Outage;
 import io.quorate.cli.command.support.ShardKinds;
 import io.quorate.statemachine.client.QuorateClient;
@@ -29,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -90,6 +93,9 @@ public final class MirrorCommand extends OnOneShard implements Callable<Integer>
     @Option(names = "--once", description = "End as soon as the other side has everything.")
     private boolean once;
 
+    @Mixin
+    private OtherClusterOptions otherCredentials;
+
     /** Kinds of writes. */
     enum Writes {
         PUT(Put.class),
@@ -105,17 +111,17 @@ public final class MirrorCommand extends OnOneShard implements Callable<Integer>
 
     @Override
     public Integer call() {
+        OtherCluster second = otherCredentials.resolve(cluster(), other.addresses(), output());
         ShardDescriptor from = cluster().find(output()::progress, shard());
         ShardKinds.require(from, KvApplication.NAME);
         MirrorSlot slot = cluster().admin(output()::progress, admin -> MirrorSlot.ensure(admin, shard(), name));
-        ShardId target = into == null ? shard() : into;
         Outage outage = new Outage("mirror");
         Lsn[] reached = {Lsn.ZERO};
         int moved = 0;
         while (true) {
             try {
-                Set<String> missing = follow(from, slot, target, outage, reached);
-                return report(target, reached[0], missing).status();
+                Set<String> missing = follow(from, slot, second, outage, reached);
+                return report(target(), reached[0], missing).status();
             } catch (KvMirror.MovedException e) {
                 if (++moved > 3) {
                     throw new CommandFailure(ExitCode.REFUSED, e.getMessage(), e);
@@ -153,31 +159,28 @@ public final class MirrorCommand extends OnOneShard implements Callable<Integer>
     }
 
     /** Returns the target's synchronous standbys that lack the last write. */
-    private Set<String> follow(ShardDescriptor from, MirrorSlot slot, ShardId target, Outage outage, Lsn[] reached) {
+    private Set<String> follow(
+            ShardDescriptor from, MirrorSlot slot, OtherCluster second, Outage outage, Lsn[] reached) {
+        ShardId target = target();
         return cluster()
                 .admin(
                         trouble -> {},
-                        source -> cluster()
-                                .adminOf(
-                                        other.addresses(),
-                                        trouble -> {},
-                                        cluster().timeout(),
-                                        admin -> {
-                                            try (QuorateClient here = cluster().client(from);
-                                                    QuorateClient there =
-                                                            cluster().clientOf(other.addresses())) {
-                                                Mirror mirror = new Mirror(
-                                                        new KvSource(source, from, KvClient.of(here.shard(shard()))),
-                                                        new KvSource(
-                                                                admin,
-                                                                admin.find(target),
-                                                                KvClient.of(there.shard(target))),
-                                                        slot,
-                                                        new KvFilter(operation.type, Bytes.utf8(prefix)),
-                                                        warning -> output().note("mirror: " + warning));
-                                                return deliver(mirror, outage, reached);
-                                            }
-                                        }));
+                        source -> second.admin(trouble -> {}, admin -> {
+                            try (QuorateClient here = cluster().client(from);
+                                    QuorateClient there = second.client()) {
+                                Mirror mirror = new Mirror(
+                                        new KvSource(source, from, KvClient.of(here.shard(shard()))),
+                                        new KvSource(admin, admin.find(target), KvClient.of(there.shard(target))),
+                                        slot,
+                                        new KvFilter(operation.type, Bytes.utf8(prefix)),
+                                        warning -> output().note("mirror: " + warning));
+                                return deliver(mirror, outage, reached);
+                            }
+                        }));
+    }
+
+    private ShardId target() {
+        return into == null ? shard() : into;
     }
 
     private Set<String> deliver(Mirror mirror, Outage outage, Lsn[] reached) {

@@ -1,6 +1,7 @@
 package io.quorate.cli.command.recovery;
 
 import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.OtherClusterOptions;
 import io.quorate.failover.operations.SwitchoverOptions;
 import io.quorate.failover.operations.handover.StandbySwitchover;
 import io.quorate.failover.operations.kinds.SwitchoverKind;
@@ -10,6 +11,7 @@ import io.quorate.statemachine.service.AdminException;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,7 +21,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Swaps the roles of a primary and its standby without loss; in the primary's cluster.",
             "",
-            "Archives, other standbys and the arbiter move to the new primary. Both clusters must accept your credentials. From feature level 10, the cluster finishes it without this command, if its nodes are operators in the standby's."
+            "Archives, other standbys and the arbiter move to the new primary. You must be an operator of both clusters; the --other options give credentials for the standby's. From feature level 10, the cluster finishes it without this command, if its nodes are operators in the standby's."
         },
         footer = "  quorate standby switchover orders b1:7001 --server a1:7001 --yes")
 final class StandbySwitchoverCommand extends HandOverCommand {
@@ -48,16 +50,16 @@ final class StandbySwitchoverCommand extends HandOverCommand {
     @Option(names = "--end-slots", description = "Give up the slots that cannot move, such as those of subscribers.")
     private boolean endSlots;
 
+    @Mixin
+    private OtherClusterOptions otherCredentials;
+
     @Override
     public void run() {
         confirm("shard " + shard() + " takes no more writes here, and its clients must move to the standby");
         // The primary's cluster is changed first, so it is the inner one, which chooses the exit code.
-        cluster()
-                .adminOf(
-                        nodes.addresses(),
-                        output()::progress,
-                        cluster().timeout(),
-                        there -> withAdmin(here -> switchOver(here, there)))
+        otherCredentials
+                .resolve(cluster(), nodes.addresses(), output())
+                .admin(output()::progress, there -> withAdmin(here -> switchOver(here, there)))
                 .run();
     }
 

@@ -1,8 +1,6 @@
 package io.quorate.cli.command.support;
 
 import io.quorate.failover.procedure.OperationFailure;
-import io.quorate.server.tls.TlsException;
-import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
@@ -15,7 +13,6 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +28,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** How a command reaches its cluster. A mixin. */
@@ -115,32 +111,23 @@ public final class ClusterOptions {
                     .filter(value -> spec.commandLine().getParseResult().hasMatchedOption(name))
                     .forEach(value -> credentials.addAll(List.of(name, value)));
         }
+        boolean hasToken = tokenFile != null
+                || !System.getenv().getOrDefault("QUORATE_TOKEN", "").isBlank();
         boolean isDefault = servers.equals(List.of(DEFAULT_SERVER)) && System.getenv("QUORATE_SERVER") == null;
-        return new Advice(isDefault ? List.of() : servers, credentials);
+        return new Advice(isDefault ? List.of() : servers, credentials, hasToken);
     }
 
     public Optional<TlsFiles> tls() {
-        token(); // A wrong token option is reported as early as a wrong TLS option.
-        if ((certificate == null) != (key == null)) {
-            throw new ParameterException(spec.commandLine(), "--tls-cert and --tls-key go together");
-        }
-        if (trusted == null && key != null) {
-            throw new ParameterException(
-                    spec.commandLine(), "--tls-cert without --tls-ca: whose certificates shall be trusted?");
-        }
-        if (trusted == null) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(load());
-        } catch (TlsException e) {
-            String option = switch (e.part()) {
-                case CERTIFICATE -> "--tls-cert";
-                case KEY -> "--tls-key";
-                case CA -> "--tls-ca";
-            };
-            throw new ParameterException(spec.commandLine(), option + ": " + e.getMessage(), e);
-        }
+        return credentials().tls();
+    }
+
+    Credentials credentials() {
+        Optional<AccessToken> own = token(); // A wrong token option is reported as early as a wrong TLS option.
+        return new Credentials(reader().tls(trusted, certificate, key), own);
+    }
+
+    private CredentialReader reader() {
+        return new CredentialReader(spec.commandLine(), "--");
     }
 
     /** No option takes the token itself, because other users can see a process's arguments. */
@@ -149,32 +136,11 @@ public final class ClusterOptions {
         if (token.isPresent() || tokenFile == null && variable.isBlank()) {
             return token;
         }
-        String source = tokenFile == null ? "QUORATE_TOKEN" : "--token-file";
-        if (trusted == null) {
-            throw new ParameterException(
-                    spec.commandLine(), source + " needs --tls-ca: a token is never sent in plain text");
-        }
-        try {
-            token = Optional.of(tokenFile == null ? AccessToken.of(variable) : AccessToken.read(tokenFile));
-            return token;
-        } catch (IOException e) {
-            String why = tokenFile.toString().contains(AccessToken.PREFIX)
-                    ? "cannot be read; give the name of a file, not the token"
-                    : Failures.text(e);
-            throw new ParameterException(spec.commandLine(), source + ": " + why);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), source + ": " + e.getMessage(), e);
-        }
-    }
-
-    private TlsFiles load() {
-        TlsMaterial.loadTrusted(trusted);
-        if (key == null) {
-            return TlsFiles.trusting(trusted);
-        }
-        TlsFiles files = new TlsFiles(certificate, key, trusted, true);
-        TlsMaterial.load(files);
-        return files;
+        token = Optional.of(
+                tokenFile == null
+                        ? reader().token("QUORATE_TOKEN", variable, trusted != null)
+                        : reader().token(tokenFile, trusted != null));
+        return token;
     }
 
     /** Runs an operator's call. */
@@ -184,15 +150,19 @@ public final class ClusterOptions {
 
     /** The same with another patience. */
     public <T> T admin(Consumer<String> progress, Duration patience, Function<ClusterAdmin, T> call) {
-        return adminOf(servers, progress, patience, call);
+        return adminOf(servers, credentials(), progress, patience, call);
     }
 
-    /** Runs an operator's call in the cluster of these nodes, with the same credentials. */
-    public <T> T adminOf(
-            List<String> nodes, Consumer<String> progress, Duration patience, Function<ClusterAdmin, T> call) {
+    /** Runs an operator's call in the cluster of these nodes. */
+    <T> T adminOf(
+            List<String> nodes,
+            Credentials credentials,
+            Consumer<String> progress,
+            Duration patience,
+            Function<ClusterAdmin, T> call) {
         boolean brief = timeout == null && REACH.compareTo(patience) < 0;
-        try (ClusterAdmin admin =
-                new ClusterAdmin(nodes, tls(), token(), patience, brief ? REACH : patience, progress)) {
+        try (ClusterAdmin admin = new ClusterAdmin(
+                nodes, credentials.tls(), credentials.token(), patience, brief ? REACH : patience, progress)) {
             if (timeout == null) {
                 NodeModules.calls(admin).followProgress();
             }
@@ -260,20 +230,25 @@ public final class ClusterOptions {
         used = Optional.of(shard.shard());
         Set<String> seeds = new LinkedHashSet<>(servers);
         shard.peers().stream().map(Peer::address).forEach(seeds::add);
-        return clientConfig(seeds, Optional.of(shard.cluster()), patience);
+        return clientConfig(seeds, credentials(), Optional.of(shard.cluster()), patience);
     }
 
-    /** One for another cluster, which trusts the same certificates. */
+    /** Returns a client for nodes of this cluster, to which it sends the token. {@link OtherCluster} has one for any other. */
     public QuorateClient clientOf(Collection<String> nodes) {
-        QuorateClient client = QuorateClient.create(clientConfig(nodes, boundCluster(nodes), timeout()));
+        return clientOf(nodes, credentials());
+    }
+
+    QuorateClient clientOf(Collection<String> nodes, Credentials credentials) {
+        QuorateClient client = QuorateClient.create(clientConfig(nodes, credentials, boundCluster(nodes), timeout()));
         bindings.put(List.copyOf(nodes), client::cluster);
         return client;
     }
 
-    private ClientConfig clientConfig(Collection<String> seeds, Optional<ClusterId> cluster, Duration patience) {
+    private ClientConfig clientConfig(
+            Collection<String> seeds, Credentials credentials, Optional<ClusterId> cluster, Duration patience) {
         ClientConfig config = ClientConfig.of(seeds.toArray(String[]::new)).withTimeout(patience);
         config = cluster.map(config::withCluster).orElse(config);
-        config = tls().map(config::withTls).orElse(config);
-        return token().map(config::withToken).orElse(config);
+        config = credentials.tls().map(config::withTls).orElse(config);
+        return credentials.token().map(config::withToken).orElse(config);
     }
 }

@@ -13,13 +13,15 @@ import java.util.stream.Collectors;
  *
  * @param servers the nodes that the commands ask; empty to leave that to the command's default
  * @param credentials options that every command takes, such as those for TLS
+ * @param hasToken whether the caller has a token, in an option or a variable. A command for another cluster asks for that cluster's own
  */
-public record Advice(List<String> servers, List<String> credentials) {
+public record Advice(List<String> servers, List<String> credentials, boolean hasToken) {
     /** Words commands without options for the connection. */
     public static final Advice UNADDRESSED = new Advice(List.of(), List.of());
 
     private static final int MAX_SERVERS = 3;
     private static final String SERVER = "--server";
+    private static final String TOKEN_FILE = "--token-file";
     private static final Map<String, String> PLACEHOLDERS = Map.ofEntries(
             Map.entry("{source}", "the place that is being restored from"),
             Map.entry("{number}", "the number of that backup"),
@@ -28,6 +30,7 @@ public record Advice(List<String> servers, List<String> credentials) {
             Map.entry("{directory}", "the node's data directory"),
             Map.entry("{endpoint}", "the URL of the S3 server"),
             Map.entry("{file}", "a new file"),
+            Map.entry("{token}", "the file of your token for that cluster"),
             Map.entry("{time}", "the moment that the first command named"),
             Map.entry("{lost}", "the names of the lost nodes, separated by commas"),
             Map.entry("{omitted}", "the value that 'quorate status' prints"),
@@ -55,6 +58,11 @@ public record Advice(List<String> servers, List<String> credentials) {
         credentials = List.copyOf(credentials);
     }
 
+    /** Words commands for a caller whose token, if any, is among the options. */
+    public Advice(List<String> servers, List<String> credentials) {
+        this(servers, credentials, credentials.contains(TOKEN_FILE));
+    }
+
     /** Aims the commands at some of the nodes that answer. */
     public static Advice forNodesOf(ClusterStatus status) {
         return new Advice(
@@ -73,7 +81,7 @@ public record Advice(List<String> servers, List<String> credentials) {
                 .map(action -> new Step(
                         textOf(action),
                         commandLine(action.command()),
-                        placeholders(action.command()),
+                        placeholders(withOtherToken(action.command())),
                         action.givesUpData()))
                 .toList();
     }
@@ -115,13 +123,27 @@ public record Advice(List<String> servers, List<String> credentials) {
         if (command.isEmpty()) {
             return "";
         }
-        List<String> words = new ArrayList<>(command);
+        List<String> words = withOtherToken(command);
+        List<String> options = new ArrayList<>(credentials);
+        int token = options.indexOf(TOKEN_FILE);
+        if (token >= 0 && command.contains(SERVER)) {
+            options.subList(token, token + 2).clear();
+        }
         if (!servers.isEmpty() && !words.contains(SERVER)) {
             words.addAll(List.of(SERVER, String.join(",", servers)));
         }
-        words.addAll(credentials);
+        words.addAll(options);
 
         return "quorate " + words.stream().map(ShellWord::of).collect(Collectors.joining(" "));
+    }
+
+    /** A command that names its own servers is for another cluster, which must not be sent this cluster's token. */
+    private List<String> withOtherToken(List<String> command) {
+        List<String> words = new ArrayList<>(command);
+        if (hasToken && command.contains(SERVER)) {
+            words.addAll(List.of(TOKEN_FILE, "{token}"));
+        }
+        return words;
     }
 
     private static String placeholders(List<String> command) {

@@ -51,6 +51,23 @@ class AdviceTest {
     }
 
     @Test
+    void aCommandForAnotherClusterAsksForThatClustersToken() {
+        ClusterFinding finding = finding(NextAction.run("status", "--server", "{primary}"), NextAction.run("repair"));
+        Advice withOption = new Advice(List.of(), List.of("--token-file", "own", "--tls-ca", "ca.pem"));
+        Advice withVariable = new Advice(List.of(), List.of(), true);
+
+        assertThat(withOption.steps(finding))
+                .extracting(Advice.Step::commandLine)
+                .containsExactly(
+                        "quorate status --server {primary} --token-file {token} --tls-ca ca.pem",
+                        "quorate repair --token-file own --tls-ca ca.pem");
+        assertThat(withVariable.steps(finding))
+                .extracting(Advice.Step::commandLine)
+                .containsExactly("quorate status --server {primary} --token-file {token}", "quorate repair");
+        assertThat(withVariable.steps(finding).get(0).placeholders()).contains("your token for that cluster");
+    }
+
+    @Test
     void aShellPassesEveryArgumentOnUnchanged() throws IOException {
         String[] words = {
             "",
