@@ -17,6 +17,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.resource.TaskThreads;
 import java.io.IOException;
 import java.time.Duration;
@@ -105,7 +106,7 @@ public final class GossipBenchmark {
         try (NodeProcesses nodes = launch.nodes(NODES, "");
                 ClusterAdmin admin = nodes.admin(NODES, TIMEOUT, log::info)) {
             nodes.found(admin, NODES, NODES);
-            admin.typed().createShard(SHARD, "kv", List.of(), NODES, Consensus.GOSSIP);
+            admin.typed().createShard(SHARD, "kv", List.of(), NODES, Consensus.GOSSIP.with("conflicts", "lww"));
             nodes.addresses(NODES).forEach(address -> clients.add(connect(address)));
             return measure(nodes);
         } finally {
@@ -189,7 +190,7 @@ public final class GossipBenchmark {
             LockSupport.parkNanos((long) (sent * 1e9 / perSecond) - (System.nanoTime() - start));
             Bytes key = Bytes.utf8("k" + Long.remainderUnsigned(written++ * 0x9E3779B97F4A7C15L, QuorateTarget.KEYS));
             return shard((int) (sent % clients.size()))
-                    .append(KvCommand.put(key, value).encode())
+                    .append(KvCommand.put(key, value).encode(), WriteConcern.ONE, TIMEOUT)
                     .thenAccept(RequestWindow::requireCommitted);
         });
     }

@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -85,7 +86,12 @@ final class ClientWrites {
 
     /** A command that has a sequence number, with the replicas at that time. */
     private record Logged(
-            long sequence, long deadlineNanos, MultiMasterGroup.Outcomes outcomes, int position, ReplicaSet replicas) {}
+            long sequence,
+            long loggedNanos,
+            long deadlineNanos,
+            MultiMasterGroup.Outcomes outcomes,
+            int position,
+            ReplicaSet replicas) {}
 
     private final Origin self;
     private final GossipReplica core;
@@ -101,7 +107,9 @@ final class ClientWrites {
     private final Map<WriteConcern, Deque<Logged>> logged = new HashMap<>();
 
     private final AtomicLong bytes = new AtomicLong();
+    private final SecondReplicaWait second;
     private ApplyResult written;
+    private ApplyResult writtenTwice;
     private boolean begun;
     private OptionalLong firstWriteNanos = OptionalLong.empty();
 
@@ -110,7 +118,13 @@ final class ClientWrites {
         this.space = space;
         this.self = self;
         this.core = core;
-        this.written = ApplyResult.of(new MergeResult.Written(self).encode());
+        this.second = new SecondReplicaWait(core);
+        answerAs(self);
+    }
+
+    private void answerAs(Origin writer) {
+        written = ApplyResult.of(new MergeResult.Written(writer, false).encode());
+        writtenTwice = ApplyResult.of(new MergeResult.Written(writer, true).encode());
     }
 
     /** Returns what the writes without an outcome count for admission. */
@@ -177,7 +191,7 @@ final class ClientWrites {
         if (!begun) {
             begun = true;
             core.beginWriting(new SecureRandom()::nextLong);
-            written = ApplyResult.of(new MergeResult.Written(core.writer()).encode());
+            answerAs(core.writer());
         }
     }
 
@@ -253,6 +267,7 @@ final class ClientWrites {
         private final StoredKeys keys;
         private final List<Bytes> writes = new ArrayList<>();
         private final long workLimit;
+        private final long loggedNanos = System.nanoTime();
         private long sizeBytes;
         private long nowMillis = System.currentTimeMillis();
 
@@ -309,6 +324,7 @@ final class ClientWrites {
                 logged.computeIfAbsent(request.concern(), concern -> new ArrayDeque<>())
                         .add(new Logged(
                                 dot.sequence(),
+                                loggedNanos,
                                 request.deadlineNanos(),
                                 request.outcomes(),
                                 position,
@@ -337,11 +353,21 @@ final class ClientWrites {
         logged.values().removeIf(Deque::isEmpty);
         logged.forEach((concern, waiting) -> {
             long met = Math.min(applied, core.acknowledged(concern));
-            while (!waiting.isEmpty() && waiting.peek().sequence() <= met) {
-                Logged write = waiting.remove();
-                complete(write, new AppendOutcome.Committed(new Lsn(write.sequence()), written));
+            if (concern instanceof WriteConcern.TwoIfReachable) {
+                answerUpTo(Math.min(met, second.acknowledged()), waiting, writtenTwice);
+                if (second.isWorthWaiting()) {
+                    return;
+                }
             }
+            answerUpTo(met, waiting, written);
         });
+    }
+
+    private void answerUpTo(long sequence, Deque<Logged> waiting, ApplyResult result) {
+        while (!waiting.isEmpty() && waiting.peek().sequence() <= sequence) {
+            Logged write = waiting.remove();
+            complete(write, new AppendOutcome.Committed(new Lsn(write.sequence()), result));
+        }
     }
 
     /** Answers the writes whose time is over. */
@@ -354,25 +380,44 @@ final class ClientWrites {
         if (hasPostponed()) {
             rejectPostponed(request -> request.deadlineNanos() - nowNanos <= 0, late());
         }
-        giveUp(applied, write -> write.deadlineNanos() - nowNanos <= 0, "it was not synced in time");
+        giveUp(
+                applied,
+                (concern, write) -> write.deadlineNanos() - nowNanos <= 0
+                        || concern instanceof WriteConcern.TwoIfReachable
+                                && write.sequence() <= applied
+                                && second.givesUp(
+                                        write.sequence(),
+                                        nowNanos - write.loggedNanos(),
+                                        write.deadlineNanos() - nowNanos),
+                "it was not synced in time");
     }
 
     /** Answers all writes that have a sequence number, because the replica stops. */
     void abandon(long applied, String why) {
-        giveUp(applied, write -> true, why);
+        giveUp(applied, (concern, write) -> true, why);
     }
 
-    private void giveUp(long applied, Predicate<Logged> which, String why) {
-        List<Logged> ended = new ArrayList<>();
-        logged.values().forEach(waiting -> waiting.removeIf(write -> which.test(write) && ended.add(write)));
-        for (Logged write : ended) {
-            complete(
-                    write,
-                    write.sequence() <= applied && core.replicas().contains(self)
-                            ? new AppendOutcome.Committed(new Lsn(write.sequence()), written, missing(write))
-                            : new AppendOutcome.Indeterminate(
-                                    "replica " + self + " may or may not keep the write: " + why));
-        }
+    private void giveUp(long applied, BiPredicate<WriteConcern, Logged> which, String why) {
+        logged.forEach((concern, waiting) -> {
+            List<Logged> ended = new ArrayList<>();
+            waiting.removeIf(write -> which.test(concern, write) && ended.add(write));
+            for (Logged write : ended) {
+                complete(
+                        write,
+                        write.sequence() <= applied && core.replicas().contains(self)
+                                ? committedSoFar(concern, write)
+                                : new AppendOutcome.Indeterminate(
+                                        "replica " + self + " may or may not keep the write: " + why));
+            }
+        });
+    }
+
+    /** The default concern is met by one replica, so no replica is missing. */
+    private AppendOutcome committedSoFar(WriteConcern concern, Logged write) {
+        Lsn lsn = new Lsn(write.sequence());
+        return concern instanceof WriteConcern.TwoIfReachable
+                ? new AppendOutcome.Committed(lsn, write.sequence() <= second.acknowledged() ? writtenTwice : written)
+                : new AppendOutcome.Committed(lsn, written, missing(write));
     }
 
     /** Includes replicas that were removed meanwhile, because an empty set would say that the concern was met. */

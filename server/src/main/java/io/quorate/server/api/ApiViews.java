@@ -239,7 +239,7 @@ final class ApiViews {
             long maxBytes,
             String target) {}
 
-    record WrittenView(Long version, String token, Set<String> missing) {}
+    record WrittenView(Long version, String token, String concern, Set<String> missing) {}
 
     record EntriesView(List<EntryView> entries, String next) {}
 

@@ -23,7 +23,19 @@ final class DataOptions {
     private DataOptions() {}
 
     static WriteConcern concern(ShardTarget shard, HttpCall call) {
-        return ApiInput.oneOf("concern", call.text("concern").orElse(shard.isGossip() ? "one" : "majority"), CONCERNS);
+        return call.text("concern")
+                .map(name -> ApiInput.oneOf("concern", name, CONCERNS))
+                .orElse(shard.isGossip() ? WriteConcern.TWO_IF_REACHABLE : WriteConcern.MAJORITY);
+    }
+
+    /** Returns the name of the concern in a write's receipt. */
+    static String nameOf(WriteConcern concern) {
+        return switch (concern) {
+            case WriteConcern.One _, WriteConcern.TwoIfReachable _ -> "one";
+            case WriteConcern.Quorum(int n) -> "quorum=" + n;
+            case WriteConcern.Majority _ -> "majority";
+            case WriteConcern.All _ -> "all";
+        };
     }
 
     static boolean isConditional(HttpCall call) {

@@ -145,7 +145,9 @@ final class KeyApi {
                 .map(own -> shard.route().isPresent()
                         ? RouteToken.of(own, key, shard.id()).text()
                         : own);
-        return ApiJson.ok(new WrittenView(version.orElse(null), token.orElse(null), new TreeSet<>(written.missing())));
+        Optional<String> concern = written.receipt().map(receipt -> DataOptions.nameOf(receipt.concern()));
+        return ApiJson.ok(new WrittenView(
+                version.orElse(null), token.orElse(null), concern.orElse(null), new TreeSet<>(written.missing())));
     }
 
     private static List<KvCondition> conditions(HttpCall call, Bytes key) {

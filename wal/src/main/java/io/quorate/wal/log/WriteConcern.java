@@ -1,5 +1,6 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 
 /**
@@ -12,6 +13,10 @@ public sealed interface WriteConcern {
     WriteConcern MAJORITY = new Majority();
     WriteConcern ALL = new All();
 
+    /** The default of a gossip shard. */
+    @Internal
+    WriteConcern TWO_IF_REACHABLE = new TwoIfReachable();
+
     static WriteConcern quorum(int n) {
         return new Quorum(n);
     }
@@ -19,7 +24,14 @@ public sealed interface WriteConcern {
     /** Answered when the leader's own disk has the entry. May be lost with the leader: {@link AppendOutcome.LeaderDurable}. */
     record One() implements WriteConcern {}
 
-    /** Answered when committed and applied by the leader. The default. */
+    /**
+     * Answered when two replicas of a gossip shard have the write on disk, or one if it reaches no other that takes its writes. A shard
+     * with a leader treats it as {@link Majority}.
+     */
+    @Internal
+    record TwoIfReachable() implements WriteConcern {}
+
+    /** Answered when committed and applied by the leader. The default of Raft and Paxos shards. */
     record Majority() implements WriteConcern {}
 
     /** Answered when committed, applied by the leader and on the disks of all voters. */

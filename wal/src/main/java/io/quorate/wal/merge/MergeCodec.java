@@ -42,6 +42,7 @@ final class MergeCodec {
     private static final int FOUND = 33;
     private static final int PAGE = 34;
     private static final int SUMMARY = 35;
+    private static final int WRITTEN_TWICE = 36;
 
     private MergeCodec() {}
 
@@ -124,7 +125,8 @@ final class MergeCodec {
     static Bytes encode(MergeResult result) {
         Encoder out = new Encoder().u8(VERSION);
         switch (result) {
-            case MergeResult.Written written -> written.origin().writeTo(out.u8(WRITTEN));
+            case MergeResult.Written written ->
+                written.origin().writeTo(out.u8(written.onSecondReplica() ? WRITTEN_TWICE : WRITTEN));
             case MergeResult.Found found -> {
                 found.applied().writeTo(out.u8(FOUND));
                 writeOptional(out, found.state(), MergeCodec::writeState);
@@ -149,6 +151,7 @@ final class MergeCodec {
         int kind = in.version(VERSION).u8();
         return switch (kind) {
             case WRITTEN -> new MergeResult.Written(Origin.readFrom(in));
+            case WRITTEN_TWICE -> new MergeResult.Written(Origin.readFrom(in), true);
             case FOUND -> new MergeResult.Found(VersionVector.readFrom(in), in.optional(MergeCodec::readState));
             case PAGE ->
                 new MergeResult.Page(

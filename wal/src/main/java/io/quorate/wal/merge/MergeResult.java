@@ -19,8 +19,17 @@ public sealed interface MergeResult {
         return Decoder.decode("a multi-master result", bytes, MergeCodec::readResult);
     }
 
-    /** A command was carried out at this origin. Its sequence number is the LSN of the append. */
-    record Written(Origin origin) implements MergeResult {
+    /**
+     * A command was carried out at this origin. Its sequence number is the LSN of the append.
+     *
+     * @param onSecondReplica whether a write that waited for a second replica, if one was reachable, has reached it. It is false for
+     *     every other concern, whose callers may not know its encoding
+     */
+    record Written(Origin origin, boolean onSecondReplica) implements MergeResult {
+        public Written(Origin origin) {
+            this(origin, false);
+        }
+
         public Written {
             Objects.requireNonNull(origin, "origin");
         }

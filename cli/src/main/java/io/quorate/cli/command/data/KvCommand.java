@@ -52,7 +52,7 @@ import picocli.CommandLine.Parameters;
                     + "--value-encoding. JSON output always holds text, or Base64 in keyBase64 and valueBase64.",
             "",
             "Unless told otherwise, reads are linearizable, and a write is durable on a majority "
-                    + "when it is answered. On a gossip shard, the first live replica of --server answers alone: reads are eventual, and the concern is one.",
+                    + "when it is answered. On a gossip shard, the first live replica of --server answers: reads are eventual, and a write waits for a second replica while one is reachable.",
             "",
             "A command that writes is a client of its own: it opens a writer session and closes it, which are entries of the log, too. "
                     + "So one put takes three LSNs; a program's client opens one session for all that it writes."

@@ -24,7 +24,7 @@ public final class WriteOptions {
             description =
                     "When a write is acknowledged. one: on the leader's disk, and may still be lost; majority: committed;"
                             + " quorum=N, all: committed and on the disks of N or all voters, or exit code 7 if that takes too long."
-                            + " Default: majority; one on a gossip shard")
+                            + " Default: majority; on a gossip shard, two replicas, or one if it reaches no other")
     private WriteConcern concern;
 
     /** Returns the concern for a Raft or Paxos shard. */

@@ -57,6 +57,7 @@ public final class RequestCodec {
     private static final int MAJORITY = 1;
     private static final int ALL = 2;
     private static final int QUORUM = 3;
+    private static final int TWO_IF_REACHABLE = 4;
 
     private static final int LINEARIZABLE = 0;
     private static final int BOUNDED = 1;
@@ -119,6 +120,7 @@ public final class RequestCodec {
         switch (concern) {
             case WriteConcern.Majority _ -> out.u8(MAJORITY).i32(0);
             case WriteConcern.One _ -> out.u8(ONE).i32(0);
+            case WriteConcern.TwoIfReachable _ -> out.u8(TWO_IF_REACHABLE).i32(0);
             case WriteConcern.All _ -> out.u8(ALL).i32(0);
             case WriteConcern.Quorum quorum -> out.u8(QUORUM).i32(quorum.n());
         }
@@ -262,6 +264,8 @@ public final class RequestCodec {
                 return WriteConcern.ONE;
             case MAJORITY:
                 return WriteConcern.MAJORITY;
+            case TWO_IF_REACHABLE:
+                return WriteConcern.TWO_IF_REACHABLE;
             case ALL:
                 return WriteConcern.ALL;
             case QUORUM:

@@ -33,14 +33,17 @@ final class MergeAnswers {
     }
 
     static KvWritten written(Committed committed, WriteConcern concern) {
-        Origin origin =
-                ((MergeResult.Written) MergeResult.decode(committed.result().value())).origin();
+        MergeResult.Written written =
+                (MergeResult.Written) MergeResult.decode(committed.result().value());
+        Origin origin = written.origin();
+        WriteConcern met = written.onSecondReplica() ? WriteConcern.quorum(2) : WriteConcern.ONE;
+        WriteConcern reported = concern instanceof WriteConcern.TwoIfReachable ? met : concern;
         SessionToken token = new SessionToken(
                 VersionVector.of(new Dot(origin, committed.lsn().value())));
         return new KvWritten(
                 Optional.empty(),
                 committed.missing(),
-                Optional.of(new KvReceipt(origin.peer().node(), concern, token)));
+                Optional.of(new KvReceipt(origin.peer().node(), reported, token)));
     }
 
     static KvReading reading(Bytes result) {

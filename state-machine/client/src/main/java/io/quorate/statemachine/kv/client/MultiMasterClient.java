@@ -54,9 +54,9 @@ public final class MultiMasterClient {
         this.token = Objects.requireNonNull(token, "token");
     }
 
-    /** Writes with concern ONE, and reads what the replica in use has. */
+    /** Writes to two replicas, or to one if that reaches no other, and reads what the replica in use has. */
     public static MultiMasterClient of(ShardClient shard) {
-        return new MultiMasterClient(shard, WriteConcern.ONE, ReadPreference.PRIMARY, SessionToken.NONE);
+        return new MultiMasterClient(shard, WriteConcern.TWO_IF_REACHABLE, ReadPreference.PRIMARY, SessionToken.NONE);
     }
 
     /** Returns the same shard with another concern for writes. */
