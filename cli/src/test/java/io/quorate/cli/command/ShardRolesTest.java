@@ -18,6 +18,7 @@ import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.route.Router;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.store.Keyspace;
@@ -55,7 +56,10 @@ class ShardRolesTest {
     private static final String DISCOVERY = "hello status nodes.list shards.list routes.list";
     private static final String READS = DISCOVERY + " query log.tail log.changes log.numbering log.outcomes"
             + " pending.count requests.list slots.list skips.list versions.survey arbiter.status";
-    private static final String OPERATES = READS
+    private static final String LEASES =
+            "arbiter.record.poll arbiter.record.create arbiter.record.claim arbiter.record.release";
+    private static final String SHIPS = "arbiter.standby.poll arbiter.standby.release arbiter.standby.guard";
+    private static final String OPERATES = READS + " " + LEASES + " " + SHIPS
             + " slots.change checkpoint digest verify leader.transfer shard.promote shard.demote archive.complete";
     private static final Bytes KEY = Bytes.utf8("key");
 
@@ -73,8 +77,11 @@ class ShardRolesTest {
         Files.writeString(credentials.file("other.yaml"), credentials.policy());
         credentials.setPolicy(credentials
                 .policy()
-                .replace(", 'n2']", "]\n  shards: {n2: {'my-*': operator}}\n" + LimitedCallers.PAYER));
+                .replace(
+                        ", 'n2']",
+                        "]\n  shards: {n2: {'my-*': shipper}, site: {my-raft: lease}}\n" + LimitedCallers.PAYER));
         CommandRun.run("certs issue " + credentials.directory() + " payer");
+        CommandRun.run("certs issue " + credentials.directory() + " site");
         for (String token : List.of("web " + LimitedCallers.WEB, "worker --route market --outboxes payments")) {
             Path file = credentials.file(token.split(" ")[0] + ".token");
             credentials.setPolicy(credentials.policy()
@@ -148,14 +155,34 @@ class ShardRolesTest {
         assertThat(admitted("my-operator", "theirs")).containsExactlyInAnyOrder(DISCOVERY.split(" "));
     }
 
-    /** The arguments name another cluster, so a call that passes the role check has no effect. */
+    @Test
+    void theNodesOfOtherClustersMayOnlyShipAndTakeLeases() {
+        Map.of("site", LEASES, "n2", SHIPS).forEach((holder, operations) -> {
+            TlsFiles certificate = credentials.certificate(holder);
+            assertThat(admitted(certificate, Optional.empty(), "my-raft"))
+                    .containsExactlyInAnyOrder((DISCOVERY + " " + operations).split(" "));
+            assertThat(admitted(certificate, Optional.empty(), "theirs"))
+                    .containsExactlyInAnyOrder(DISCOVERY.split(" "));
+            for (String command : List.of("kv get my-raft apple", "kv put my-raft apple 4")) {
+                CommandRun run = CommandRun.of(
+                        (command + " --server " + nodes.address(1) + credentials.certificateOptions(holder))
+                                .split(" "));
+                assertThat(run.status()).as("%s: %s", command, run).isEqualTo(ExitCode.REFUSED.status());
+            }
+        });
+    }
+
     private static Set<String> admitted(String token, String shard) throws IOException {
+        return admitted(credentials.noCertificate(), Optional.of(credentials.token(token)), shard);
+    }
+
+    /** The arguments name another cluster, so a call that passes the role check has no effect. */
+    private static Set<String> admitted(TlsFiles tls, Optional<AccessToken> token, String shard) {
         ObjectNode arguments = DescriptorJson.object()
                 .put("shard", shard)
                 .put("cluster", UUID.randomUUID().toString());
         Set<String> admitted = new TreeSet<>(NodeModules.operations(node));
-        try (AdminClient admin =
-                new AdminClient(Optional.of(credentials.noCertificate()), Optional.of(credentials.token(token)))) {
+        try (AdminClient admin = new AdminClient(Optional.of(tls), token)) {
             for (String operation : NodeModules.operations(node)) {
                 try {
                     admin.call(nodes.address(1), operation, arguments, TIMEOUT);

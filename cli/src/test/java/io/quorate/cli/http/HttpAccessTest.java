@@ -245,7 +245,7 @@ class HttpAccessTest {
                     .replaceAll("\\{\\w+}", "n1");
             Exchange answer = caller.json(row[1], path, row[1].matches("POST|PATCH") ? "{}" : "");
             if (RANKS.indexOf(rank) < RANKS.indexOf(row[0])) {
-                answer.expect(refusal, "needs the role " + row[0]);
+                answer.expect(refusal, "needs the role " + (path.equals(HttpShipping.PATH) ? "shipper" : row[0]));
             } else if (path.equals(HttpShipping.PATH)) {
                 answer.expect(403, "shippingKey");
             } else {

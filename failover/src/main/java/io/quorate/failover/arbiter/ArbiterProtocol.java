@@ -38,24 +38,24 @@ public final class ArbiterProtocol {
 
     /** To the arbiter. It is not audited, because a heartbeat each second would flood the log. */
     public static final AdminOperation<Ballot, Voted> RECORD_POLL =
-            read("arbiter.record.poll", Ballot.class, Voted.class, Access.OPERATOR);
+            read("arbiter.record.poll", Ballot.class, Voted.class, Access.LEASE);
 
     public static final AdminOperation<Ballot, Voted> RECORD_CREATE =
-            change("arbiter.record.create", Ballot.class, Voted.class);
+            change("arbiter.record.create", Ballot.class, Voted.class, Access.LEASE);
     public static final AdminOperation<Ballot, Voted> RECORD_CLAIM =
-            change("arbiter.record.claim", Ballot.class, Voted.class);
+            change("arbiter.record.claim", Ballot.class, Voted.class, Access.LEASE);
     public static final AdminOperation<Ballot, Voted> RECORD_RELEASE =
-            change("arbiter.record.release", Ballot.class, Voted.class);
+            change("arbiter.record.release", Ballot.class, Voted.class, Access.LEASE);
 
     /** To the standby. This and the next answer with its {@code vote}. */
     public static final AdminOperation<Ballot, Voted> STANDBY_POLL =
-            read("arbiter.standby.poll", Ballot.class, Voted.class, Access.OPERATOR);
+            read("arbiter.standby.poll", Ballot.class, Voted.class, Access.SHIPPER);
 
     public static final AdminOperation<Ballot, Voted> STANDBY_RELEASE =
-            change("arbiter.standby.release", Ballot.class, Voted.class);
+            change("arbiter.standby.release", Ballot.class, Voted.class, Access.SHIPPER);
     /** To the standby; without terms it only checks. */
     public static final AdminOperation<Guard, Empty> STANDBY_GUARD =
-            change("arbiter.standby.guard", Guard.class, Empty.class);
+            change("arbiter.standby.guard", Guard.class, Empty.class, Access.SHIPPER);
 
     /** The limit of a periodic call, short enough for another attempt within a lease. */
     static final Duration POLL_TIMEOUT = Duration.ofSeconds(2);

@@ -32,7 +32,7 @@ public final class NodeRoutes {
                 Set.of(),
                 call -> metrics(metrics, call)));
         routes.add(new HttpRoute(
-                "POST", HttpShipping.PATH, Optional.of(AccessRole.OPERATOR), Lane.SHIPPING, Set.of(), standbys::take));
+                "POST", HttpShipping.PATH, Optional.of(AccessRole.SHIPPER), Lane.SHIPPING, Set.of(), standbys::take));
         TopologyPage page = new TopologyPage();
         for (String shortcut : List.of("/", "/ui", "/ui/")) {
             routes.add(HttpRoute.open(shortcut, call -> HttpReply.empty(302).with("Location", TopologyPage.PATH)));

@@ -107,7 +107,7 @@ public final class WalEndpoint {
         } catch (CorruptFormatException e) {
             return text(400, "malformed: " + e.getMessage());
         }
-        call.require(AccessRole.OPERATOR, request.shard());
+        call.require(AccessRole.SHIPPER, request.shard());
         Optional<ShipService> standbys = service.get();
         return standbys.isEmpty()
                 ? text(503, "the node serves no shards")

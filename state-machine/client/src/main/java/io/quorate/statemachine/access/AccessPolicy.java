@@ -29,8 +29,13 @@ public final class AccessPolicy {
             if (!routes.isEmpty() && (role.isPresent() || !shards.equals(ShardRoles.NONE))) {
                 throw new IllegalArgumentException("permissions on routes cannot restrict a role; remove one of them");
             }
+            if (role.filter(AccessRole::isForOtherClusters).isPresent()) {
+                throw new IllegalArgumentException("the role " + role.get()
+                        + " can be given only to certificates on single shards, as in shards: {'east-*': {orders: "
+                        + role.get() + "}}");
+            }
             shards.byPattern().forEach((pattern, own) -> {
-                if (role.isPresent() && !own.includes(role.get())) {
+                if (role.isPresent() && role.get() != own && role.get().includes(own)) {
                     throw new IllegalArgumentException("the role " + own + " on '" + pattern
                             + "' cannot restrict the role " + role.get() + " on the whole cluster; remove one of them");
                 }

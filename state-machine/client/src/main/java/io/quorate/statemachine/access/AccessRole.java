@@ -3,7 +3,7 @@ package io.quorate.statemachine.access;
 import io.quorate.topology.api.Stable;
 import java.util.Locale;
 
-/** What a caller may do. Each role includes the ones before it. */
+/** What a caller may do. Each of the first four roles includes the ones before it, and an operator has the last two as well. */
 @Stable
 public enum AccessRole {
     /** Reads the data of every shard, and the cluster's status. */
@@ -13,7 +13,11 @@ public enum AccessRole {
     /** Also administers the cluster. */
     OPERATOR,
     /** Also takes part in consensus. Only a certificate can have this role. */
-    NODE;
+    NODE,
+    /** For the nodes of another cluster, on an arbiter's shard only: takes leases and votes there. */
+    LEASE,
+    /** For the nodes of another cluster, on a primary or a standby only: ships the log to it, fences it, and takes leases from it. */
+    SHIPPER;
 
     /** @throws IllegalArgumentException if no role has this name, in any case */
     public static AccessRole parse(String name) {
@@ -22,11 +26,20 @@ public enum AccessRole {
                 return role;
             }
         }
-        throw new IllegalArgumentException("there is no role '" + name + "', only reader, writer, operator and node");
+        throw new IllegalArgumentException(
+                "there is no role '" + name + "', only reader, writer, operator, node, lease and shipper");
     }
 
     public boolean includes(AccessRole other) {
-        return compareTo(other) >= 0;
+        if (isForOtherClusters()) {
+            return this == other;
+        }
+        return compareTo(other.isForOtherClusters() ? OPERATOR : other) >= 0;
+    }
+
+    /** Returns whether this role opens only calls between clusters. It includes no other role, not even the reader's. */
+    boolean isForOtherClusters() {
+        return this == LEASE || this == SHIPPER;
     }
 
     /** Returns the name in lower case, as files and messages spell it. */

@@ -71,6 +71,11 @@ public record Caller(
                 || shards.on(shard).filter(own -> own.includes(needed)).isPresent();
     }
 
+    /** Returns whether the caller has any role, on the whole cluster or on a shard. It may then look for the leaders of shards. */
+    public boolean hasAnyRole() {
+        return role.isPresent() || !shards.equals(ShardRoles.NONE);
+    }
+
     /** Returns whether the caller has this role or a higher one anywhere. This admits a request whose shard is not known yet. */
     public boolean hasOnAnyShard(AccessRole needed) {
         return has(needed) || shards.byPattern().values().stream().anyMatch(own -> own.includes(needed));

@@ -32,7 +32,7 @@ public record ShardRoles(Map<String, AccessRole> byPattern) {
         }
         if (role == AccessRole.NODE) {
             throw new IllegalArgumentException(
-                    "the role on '" + pattern + "' must be reader, writer or operator, not node");
+                    "the role on '" + pattern + "' must be reader, writer, operator, lease or shipper, not node");
         }
     }
 

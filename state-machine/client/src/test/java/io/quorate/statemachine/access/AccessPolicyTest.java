@@ -1,10 +1,14 @@
 package io.quorate.statemachine.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +23,25 @@ class AccessPolicyTest {
 
     private Optional<AccessRole> roleOf(String subject) {
         return policy.ofCertificate(new X500Principal(subject)).role();
+    }
+
+    @Test
+    void theRolesOfOtherClustersIncludeNoOtherAndApplyOnlyToSingleShards() {
+        for (AccessRole role : List.of(AccessRole.LEASE, AccessRole.SHIPPER)) {
+            assertThat(Stream.of(AccessRole.values()).filter(role::includes)).containsExactly(role);
+            assertThat(Stream.of(AccessRole.values()).filter(own -> own.includes(role)))
+                    .containsExactly(AccessRole.OPERATOR, AccessRole.NODE, role);
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> AccessPolicy.builder().certificate("a1", role))
+                    .withMessageContaining("on single shards");
+            Caller alsoReader = AccessPolicy.builder()
+                    .certificate("a1", AccessRole.READER)
+                    .certificateOnShards("a1", new ShardRoles(Map.of("orders", role)))
+                    .build()
+                    .ofCertificate(new X500Principal("CN=a1"));
+            assertThat(alsoReader.has(role, new ShardId("orders"))).isTrue();
+            assertThat(alsoReader.has(role, new ShardId("users"))).isFalse();
+        }
     }
 
     @Test

@@ -30,7 +30,7 @@ public final class AccessGate implements ServerInterceptor {
     private static final Map<String, AccessRole> LOWEST_ROLES = Map.of(
             QuorateMethods.CLIENT_SERVICE, AccessRole.READER,
             QuorateMethods.ADMIN_SERVICE, AccessRole.READER,
-            QuorateMethods.SHIP_SERVICE, AccessRole.OPERATOR,
+            QuorateMethods.SHIP_SERVICE, AccessRole.SHIPPER,
             QuorateMethods.CHUNK_SERVICE, AccessRole.OPERATOR);
 
     /** These check the shard of each request, so a role on any shard admits a call. */
@@ -107,7 +107,10 @@ public final class AccessGate implements ServerInterceptor {
             }
             boolean ofClient =
                     QuorateMethods.CLIENT_SERVICE.equals(getMethodDescriptor().getServiceName());
+            boolean ofAdmin =
+                    QuorateMethods.ADMIN_SERVICE.equals(getMethodDescriptor().getServiceName());
             if (checksShards && access.caller().hasOnAnyShard(needed)
+                    || ofAdmin && access.caller().hasAnyRole()
                     || ofClient && access.caller().isLimited()) {
                 return true;
             }

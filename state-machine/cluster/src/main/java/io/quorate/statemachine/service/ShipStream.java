@@ -45,7 +45,7 @@ final class ShipStream extends ServerCall.Listener<WireMessage> {
         try {
             ShipRequest request = ShipRequest.decode(message.joined());
             Optional<String> refusal =
-                    access.flatMap(caller -> caller.refusal(AccessRole.OPERATOR, "shipping to shard", request.shard()));
+                    access.flatMap(caller -> caller.refusal(AccessRole.SHIPPER, "shipping to shard", request.shard()));
             if (refusal.isPresent()) {
                 close(Status.PERMISSION_DENIED.withDescription(refusal.get()));
                 return;

@@ -11,6 +11,10 @@ public record AdminOperation<Q, R>(String name, Class<Q> request, Class<R> reply
         STATUS,
         /** Readers, but only operators for the metadata shard. */
         DATA,
+        /** Operators, and the nodes of other clusters that take leases from the shard as their arbiter. */
+        LEASE,
+        /** Operators, and the nodes of the shard's primary or standby in another cluster. */
+        SHIPPER,
         OPERATOR
     }
 
@@ -34,12 +38,22 @@ public record AdminOperation<Q, R>(String name, Class<Q> request, Class<R> reply
 
     /** Declares an audited operation for operators. */
     public static <Q, R> AdminOperation<Q, R> change(String name, Class<Q> request, Class<R> reply) {
-        return new AdminOperation<>(name, request, reply, Access.OPERATOR, Effect.CHANGE);
+        return change(name, request, reply, Access.OPERATOR);
+    }
+
+    /** Declares an audited operation. */
+    public static <Q, R> AdminOperation<Q, R> change(String name, Class<Q> request, Class<R> reply, Access access) {
+        return new AdminOperation<>(name, request, reply, access, Effect.CHANGE);
     }
 
     /** Returns the role that a call needs, unless it is about the metadata shard. */
     public AccessRole role() {
-        return access == Access.OPERATOR ? AccessRole.OPERATOR : AccessRole.READER;
+        return switch (access) {
+            case STATUS, DATA -> AccessRole.READER;
+            case LEASE -> AccessRole.LEASE;
+            case SHIPPER -> AccessRole.SHIPPER;
+            case OPERATOR -> AccessRole.OPERATOR;
+        };
     }
 
     /** Returns the role that a call about this shard needs. */

@@ -14,11 +14,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides which admin operations a role on a single shard opens: those that read its data, and those listed here. All others need the
+ * Decides which admin operations a role on a single shard opens: those that read its data, those that other clusters call, and those listed here. All others need the
  * role on the whole cluster, even if they name a shard.
  */
 final class OperationAccess {
-    /** Clients find a shard's leader with these, so a role on any shard is enough. */
+    /** Clients and other clusters find a shard's leader with these, so any role on any shard is enough. */
     private static final Set<String> DISCOVERY = Set.of("hello", "status", "nodes.list", "shards.list", "routes.list");
 
     /** Each of these acts only on the shard that it names. */
@@ -44,7 +44,7 @@ final class OperationAccess {
             AccessRole needed,
             AdminOperation<?, ?> operation,
             JsonNode arguments) {
-        if (DISCOVERY.contains(operation.name()) ? caller.hasOnAnyShard(needed) : caller.has(needed)) {
+        if (DISCOVERY.contains(operation.name()) ? caller.hasAnyRole() : caller.has(needed)) {
             return;
         }
         String action = "'" + operation + "'";
@@ -62,8 +62,12 @@ final class OperationAccess {
         if (operation == LogOps.CHANGE_SLOT) {
             return AdminJson.read(arguments, LogOps.SlotChange.class).target().isEmpty();
         }
+        boolean onOneShard = switch (operation.access()) {
+            case DATA, LEASE, SHIPPER -> true;
+            case STATUS, OPERATOR -> ON_ONE_SHARD.contains(operation.name());
+        };
         // Unknown fields are ignored, so a shard in the arguments counts only if the request declares one.
-        return (operation.access() == AdminOperation.Access.DATA || ON_ONE_SHARD.contains(operation.name()))
+        return onOneShard
                 && Stream.of(operation.request().getDeclaredFields())
                         .anyMatch(field -> field.getName().equals("shard"));
     }
