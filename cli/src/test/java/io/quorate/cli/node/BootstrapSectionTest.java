@@ -31,6 +31,13 @@ class BootstrapSectionTest {
     }
 
     @Test
+    void aGossipShardMayNameItsConflictRule() {
+        assertThat(parse("{peers: [a:1], shards: [{name: x, consensus: gossip, conflicts: lww}]}"))
+                .get()
+                .hasToString("peers [a:1] and shards [x (kv on gossip {conflicts=lww})]");
+    }
+
+    @Test
     void peersCompareTheirRoutes() {
         String lists = "{peers: [a:1], shards: [{name: x}, {name: y}], routes: [%s]}";
         String ranges = "{name: r, ranges: [{from: 'm ', shard: y}, {to: 'm ', shard: x}]}";
@@ -62,6 +69,8 @@ class BootstrapSectionTest {
                 "{peers: [a:1], shards: [{name: x}], routes: [{name: r}]} | either 'hash' or 'ranges'",
                 "{peers: [a:1], shards: [{name: x}], routes: [{hash: [x]}]} | routes.name' is missing",
                 "{peers: [a:1], shards: [{name: x}], routes: {r: {hash: [x]}}} | is a list",
+                "{peers: [a:1], shards: [{name: x, conflicts: lww}]} | only a shard with 'consensus: gossip'",
+                "{peers: [a:1], shards: [{name: x, consensus: gossip, conflicts: first}]} | must be lww, siblings",
                 "{peer: [a:1]} | did you mean"
             })
     void aMistakeIsNamed(String section, String message) {
