@@ -79,7 +79,7 @@ class GossipCommandsTest {
         nodes.init(3).run("shards create carts --consensus gossip");
         for (int node = 1; node <= 3; node++) {
             String written = at(node, "kv put carts k" + node + " v" + node);
-            assertThat(written).matches("on n\\d, concern one, token \\S+");
+            assertThat(written).matches("on n\\d, concern quorum=2, token \\S+");
             assertThat(at(node % 3 + 1, "kv get carts k" + node + " --token " + token(written)))
                     .isEqualTo("v" + node);
         }

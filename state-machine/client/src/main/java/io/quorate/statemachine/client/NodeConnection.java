@@ -15,6 +15,7 @@ import io.quorate.statemachine.client.wire.WireMessage;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.WriteConcern;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -169,7 +170,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
                         id,
                         shard.id(),
                         Optional.of(appends.get(0).life()),
-                        appends.get(0).concern(),
+                        concernOf(appends.get(0)),
                         timeoutMillis,
                         appends.stream().map(this::recordOf).toList(),
                         shard.isOrdered()),
@@ -188,6 +189,13 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
 
     private Bytes bytesOf(Query query) {
         return readsCallers() ? query.bytes() : CallerQuery.anonymous(query.bytes());
+    }
+
+    /** An older node gets the default of its own release, and the write's receipt then reports concern one. */
+    private WriteConcern concernOf(Append append) {
+        boolean unknown = append.concern() instanceof WriteConcern.TwoIfReachable
+                && welcome.orElseThrow().protocol() < ClientRequest.Hello.TWO_IF_REACHABLE;
+        return unknown ? WriteConcern.ONE : append.concern();
     }
 
     private void gather(ClientRequest request, int requests, long bytes) {

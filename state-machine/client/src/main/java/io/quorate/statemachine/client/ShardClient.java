@@ -73,7 +73,7 @@ public interface ShardClient {
         return append(command, defaultTimeout());
     }
 
-    /** Appends with the shard's default concern: MAJORITY, or ONE if the shard is multi-master. */
+    /** Appends with the shard's default concern: MAJORITY, or on a multi-master shard a second replica while one is reachable. */
     default CompletableFuture<AppendOutcome> append(Bytes command, Duration timeout) {
         return append(command, WriteConcern.MAJORITY, timeout);
     }

@@ -108,7 +108,7 @@ class MultiMasterCoreTest {
         serves(1);
         assertThat(sentTo(1)).containsExactly(append);
         assertThat(append.record().writer()).isZero();
-        assertThat(append.concern()).isEqualTo(WriteConcern.ONE);
+        assertThat(append.concern()).isEqualTo(WriteConcern.TWO_IF_REACHABLE);
         assertThat(core.multiMasterLife()).contains(LIFE);
     }
 

@@ -61,7 +61,7 @@ public class Append {
         this(kind, command, Optional.of(concern), deadlineNanos);
     }
 
-    /** @param concern empty for the shard's default: MAJORITY, or ONE if the shard is multi-master */
+    /** @param concern empty for the shard's default: MAJORITY, or TWO_IF_REACHABLE if the shard is multi-master */
     public Append(EntryKind kind, Bytes command, Optional<WriteConcern> concern, long deadlineNanos) {
         this(kind, command, concern, AppendConditions.NONE, deadlineNanos);
     }
@@ -84,7 +84,7 @@ public class Append {
     }
 
     public final WriteConcern concern() {
-        return concern.orElse(sessionless ? WriteConcern.ONE : WriteConcern.MAJORITY);
+        return concern.orElse(sessionless ? WriteConcern.TWO_IF_REACHABLE : WriteConcern.MAJORITY);
     }
 
     public final long deadlineNanos() {

@@ -29,8 +29,11 @@ public sealed interface ClientRequest {
         /** From this version on, a node reads the names of callers in records and queries, and passes on none that a client has set. */
         public static final int CALLERS = 7;
 
+        /** From this version on, a node reads the default concern of gossip shards. */
+        public static final int TWO_IF_REACHABLE = 8;
+
         /** The version that this build speaks. */
-        public static final int PROTOCOL = CALLERS;
+        public static final int PROTOCOL = TWO_IF_REACHABLE;
 
         public Hello {
             if (protocol < 1 || protocol > 0xffff) {

@@ -68,7 +68,7 @@ public final class KvClient {
 
     /**
      * Writes with MAJORITY, reads linearizably from the leader, with the client's timeout. On a multi-master shard, the defaults are ones
-     * that a lone replica can serve: concern ONE and EVENTUAL reads.
+     * that a lone replica can serve: reads are EVENTUAL, and a write waits for a second replica only while one is reachable.
      */
     public static KvClient of(ShardClient shard) {
         return new KvClient(shard, Optional.empty(), Optional.empty(), ReadPreference.PRIMARY, SessionToken.NONE);
@@ -315,7 +315,7 @@ public final class KvClient {
         }
         Committed committed = committed(outcome);
         if (MergeAnswers.isMergeResult(committed.result().value())) {
-            return MergeAnswers.written(committed, concern.orElse(WriteConcern.ONE));
+            return MergeAnswers.written(committed, concern.orElse(WriteConcern.TWO_IF_REACHABLE));
         }
         return new KvWritten(
                 Optional.of(committed.lsn()), committed.missing(), Optional.empty(), Optional.of(committed.revision()));

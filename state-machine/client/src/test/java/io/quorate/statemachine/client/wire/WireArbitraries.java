@@ -105,7 +105,8 @@ public final class WireArbitraries extends DomainContextBase {
 
     private static Arbitrary<WriteConcern> concern() {
         return Arbitraries.oneOf(
-                Arbitraries.of(WriteConcern.ONE, WriteConcern.MAJORITY, WriteConcern.ALL),
+                Arbitraries.of(
+                        WriteConcern.ONE, WriteConcern.MAJORITY, WriteConcern.ALL, WriteConcern.TWO_IF_REACHABLE),
                 Arbitraries.integers().between(1, Integer.MAX_VALUE).map(WriteConcern::quorum));
     }
 
