@@ -13,7 +13,6 @@ import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.calls.PendingMessages;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
-import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.courier.MessageCourier;
 import io.quorate.tables.keys.StepRows;
 import io.quorate.tables.keys.StoreKeys;
@@ -24,6 +23,7 @@ import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Correction;
 import io.quorate.tables.wire.EncodedCall;
+import io.quorate.tables.wire.FreeingCommands;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.Reserved.RawRow;
@@ -67,15 +67,6 @@ import java.util.random.RandomGenerator;
  */
 @Stable
 public class TableApplication implements Application, Inspectable, MessageSender, NamedRequests {
-    private static final Bytes ACKNOWLEDGE =
-            new TupleWriter().raw(Reserved.MARK).string("Acknowledge").toBytes();
-
-    private static final Bytes SETTLE =
-            new TupleWriter().raw(Messages.START).string("Settle").toBytes();
-
-    private static final Bytes FORGET =
-            new TupleWriter().raw(Messages.START).string("Forget").toBytes();
-
     private final Schema schema;
     private final EmitTimes emitTimes = new EmitTimes();
     private final HandlerTimes times = new HandlerTimes();
@@ -109,10 +100,10 @@ public class TableApplication implements Application, Inspectable, MessageSender
         return true;
     }
 
-    /** Returns true for the deletion of delivered events and messages. */
+    /** Returns true for an operator's deletions, and for the deletion of delivered events and messages. */
     @Override
     public final boolean freesSpace(Bytes command) {
-        return command.startsWith(ACKNOWLEDGE) || command.startsWith(SETTLE) || command.startsWith(FORGET);
+        return FreeingCommands.include(command);
     }
 
     @Override
