@@ -129,8 +129,7 @@ public final class StoreUpkeep {
      * @param pendingBytes the size of the entries since the last checkpoint
      */
     public long checkpointCostBytes(long pendingBytes) {
-        return store.map(open -> Math.min(pendingBytes, open.unflushedBytes()))
-                .orElseGet(() -> checkpoints.newestBytes() + pendingBytes);
+        return store.map(ManagedStore::unflushedBytes).orElseGet(() -> checkpoints.newestBytes() + pendingBytes);
     }
 
     /** Deletes the checkpoints before the newest, unless a transfer or a check needs them. This needs no free space. It blocks. */
