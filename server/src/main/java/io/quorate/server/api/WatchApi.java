@@ -136,7 +136,7 @@ final class WatchApi {
                                 .orElse("{}"));
                     } else if (Completions.cause(failure) instanceof CallException refusal
                             && refusal.reason() == CallException.Reason.REFUSED) {
-                        event = EventText.problem("refusal", (HttpProblem) ApiErrors.translate(refusal));
+                        event = EventText.problem("refusal", call.shown((HttpProblem) ApiErrors.translate(refusal)));
                     } else {
                         throw ApiErrors.translate(failure);
                     }
@@ -154,7 +154,7 @@ final class WatchApi {
                             if (failure == null) {
                                 send(out, next);
                             } else if (!out.closed().isDone()) {
-                                out.write(Bytes.utf8(EventText.end(ChangeStream.problem(failure))));
+                                out.write(Bytes.utf8(EventText.end(call.shown(ChangeStream.problem(failure)))));
                                 out.close();
                             }
                         }));

@@ -1,5 +1,6 @@
 package io.quorate.server.http;
 
+import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.resource.HeapShares;
@@ -59,6 +60,7 @@ final class Dispatcher {
         final List<Runnable> releases = new ArrayList<>();
 
         Optional<HttpRoute> route = Optional.empty();
+        Optional<HttpCall> call = Optional.empty();
 
         Exchange(Request request, Response response) {
             this.request = request;
@@ -130,10 +132,11 @@ final class Dispatcher {
         return refusal(
                 exchange,
                 HttpProblem.indeterminate(
-                        500, "INTERNAL", "failed: " + failure.getMessage() + "; the node's log has more"));
+                        500, "INTERNAL", "failed: " + failure.getMessage() + "; the node's log has more").forLimitedCallers("failed: " + StoredText.ofAnyShard(String.valueOf(failure.getMessage()))));
     }
 
-    private static HttpReply refusal(Exchange exchange, HttpProblem problem) {
+    private static HttpReply refusal(Exchange exchange, HttpProblem whole) {
+        HttpProblem problem = exchange.call.map(call -> call.shown(whole)).orElse(whole);
         // An error that Jetty finds itself has no route.
         if (exchange.route.map(route -> route.lane() == Lane.STREAMS).orElseGet(() -> !exchange.changes())) {
             HttpFields headers = exchange.request.getHeaders();
@@ -159,7 +162,8 @@ final class Dispatcher {
             Optional<Map<String, String>> variables = route.match(path);
             if (variables.isPresent() && route.method().equals(method)) {
                 exchange.route = Optional.of(route);
-                return serve(exchange, new HttpCall(request, route, variables.get(), guard));
+                exchange.call = Optional.of(new HttpCall(request, route, variables.get(), guard));
+ return serve(exchange, exchange.call.get());
             } else if (variables.isPresent()) {
                 allowed.add(route.method().equals("GET") ? "GET, HEAD" : route.method());
             }
@@ -267,7 +271,7 @@ final class Dispatcher {
 
     private static CompletableFuture<HttpReply> answer(HttpCall call) {
         try {
-            return call.route().action().answer(call).thenApply(reply -> compressed(call, reply));
+            return call.route().action().answer(call).thenApply(reply -> compressed(call, call.shown(reply)));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(BodyReader.incomplete());
         } catch (HttpProblem problem) {

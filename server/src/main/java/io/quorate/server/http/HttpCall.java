@@ -92,6 +92,20 @@ public final class HttpCall {
         return caller;
     }
 
+    /** Returns a problem without the stored values that the caller may not read now. Any thread may call this. */
+    public HttpProblem shown(HttpProblem problem) {
+        return problem.shownTo(guard.asReaderOfData(currentCaller.get()), guard.access().disclosure());
+    }
+
+    /** Does the same for the messages in a reply. The lanes that carry data have none, and their values stay as they are. */
+    HttpReply shown(HttpReply reply) {
+        if (route.lane().carriesData() || !HttpReply.JSON.equals(reply.headers().get("Content-Type"))) {
+            return reply;
+        }
+        Bytes json = guard.access().disclosure().jsonShownTo(guard.asReaderOfData(caller), reply.body());
+        return new HttpReply(reply.status(), reply.headers(), json, reply.producer());
+    }
+
     /** Returns the caller's identity, for a check in another cluster. */
     public Credential credential() {
         return Credential.of(caller, guard.access());

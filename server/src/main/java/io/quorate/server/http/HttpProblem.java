@@ -1,5 +1,8 @@
 package io.quorate.server.http;
 
+import io.quorate.statemachine.access.Disclosure;
+import io.quorate.statemachine.access.Caller;
+import io.quorate.statemachine.access.StoredText;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.wal.log.Bytes;
@@ -15,6 +18,9 @@ public final class HttpProblem extends RuntimeException {
     private final boolean indeterminate;
     private final ObjectNode extensions = JsonNodeFactory.instance.objectNode();
 
+    /** The detail for a caller that may not read the shard, with its {@link StoredText} marked. */
+    private String markedDetail;
+
     /** Creates the error of a request that had no effect. */
     public HttpProblem(int status, String code, String detail) {
         this(status, code, detail, false);
@@ -25,6 +31,7 @@ public final class HttpProblem extends RuntimeException {
         this.status = status;
         this.code = code;
         this.indeterminate = indeterminate;
+        this.markedDetail = String.valueOf(detail);
     }
 
     /** Returns the error of a request that may have had an effect, or may still have one. */
@@ -55,6 +62,19 @@ public final class HttpProblem extends RuntimeException {
     public HttpProblem with(String field, int value) {
         extensions.put(field, value);
         return this;
+    }
+
+    /** Sets the detail that a caller with permissions in place of a role gets, before {@link Disclosure} replaces its marked parts. */
+    public HttpProblem forLimitedCallers(String marked) {
+        markedDetail = marked;
+        return this;
+    }
+
+    HttpProblem shownTo(Caller caller, Disclosure disclosure) {
+        String detail = caller.isLimited() ? markedDetail : String.valueOf(getMessage());
+        HttpProblem shown = new HttpProblem(status, code, disclosure.shownTo(caller, detail), indeterminate);
+        shown.extensions.setAll(extensions);
+        return shown;
     }
 
     public int status() {

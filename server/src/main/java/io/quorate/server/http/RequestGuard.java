@@ -134,6 +134,11 @@ final class RequestGuard {
                 : new HttpProblem(401, "UNAUTHENTICATED", message);
     }
 
+    /** Returns the caller without its role if this port shows it the status, but no data. */
+    Caller asReaderOfData(Caller caller) {
+        return isExposed() && !caller.authenticated() ? new Caller(caller.name(), false, Optional.empty()) : caller;
+    }
+
     Optional<String> whyNotOperator(Caller caller) {
         if (isExposed()) {
             return Optional.of(CHANGES_OFF);

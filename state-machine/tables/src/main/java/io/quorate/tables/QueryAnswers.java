@@ -1,5 +1,7 @@
 package io.quorate.tables;
 
+import io.quorate.tables.codec.CodecException;
+import java.util.function.UnaryOperator;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.keys.StoreKeys;
@@ -8,6 +10,8 @@ import io.quorate.wal.log.Bytes;
 /** The answer to an application's query is a tuple: true and the result's elements, or false and the bytes of a refusal's text. */
 final class QueryAnswers {
     private static final Bytes ACCEPTED = new TupleWriter().bool(true).toBytes();
+
+    private static final Bytes REFUSED = new TupleWriter().bool(false).toBytes();
 
     private QueryAnswers() {}
 
@@ -20,6 +24,22 @@ final class QueryAnswers {
                 .bool(false)
                 .bytes(Bytes.utf8(refusal.encode(libraryCodes)))
                 .toBytes();
+    }
+
+    /** Replaces the text of a refusal. It returns any other bytes as they are, also the answers to reserved queries and to waits. */
+    static Bytes withRefusal(Bytes answer, UnaryOperator<Bytes> replace) {
+        if (!answer.startsWith(REFUSED)) {
+            return answer;
+        }
+        TupleReader in = new TupleReader(StoreKeys.tail(answer, REFUSED.length()));
+        Bytes text;
+        try {
+            text = in.bytes();
+            in.end();
+        } catch (CodecException noRefusal) {
+            return answer;
+        }
+        return new TupleWriter().raw(REFUSED).bytes(replace.apply(text)).toBytes();
     }
 
     /** @throws Refusal if the answer is one */

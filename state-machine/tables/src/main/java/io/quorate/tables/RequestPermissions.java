@@ -1,5 +1,7 @@
 package io.quorate.tables;
 
+import io.quorate.tables.wire.RefusalText;
+import java.util.function.UnaryOperator;
 import io.quorate.statemachine.access.Permission;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleReader;
@@ -65,6 +67,13 @@ final class RequestPermissions {
 
     static Bytes forLimitedCaller(Bytes query) {
         return query.equals(CheckedCommands.DESCRIBE) ? CATALOG : query;
+    }
+
+    static Bytes refusalForLimitedCaller(Bytes refusal, UnaryOperator<String> shown) {
+        RefusalText text = RefusalText.decode(refusal.utf8());
+        return text.withValuesMarked()
+                .map(marked -> Bytes.utf8(new RefusalText(shown.apply(marked), text.code()).encode()))
+                .orElse(refusal);
     }
 
     /** Answers {@link #CATALOG}. */

@@ -273,6 +273,18 @@ public class TableApplication implements Application, Inspectable, MessageSender
         return RequestPermissions.forLimitedCaller(query);
     }
 
+    @Internal
+    @Override
+    public final Bytes refusalForLimitedCaller(Bytes refusal, UnaryOperator<String> shown) {
+        return RequestPermissions.refusalForLimitedCaller(refusal, shown);
+    }
+
+    @Internal
+    @Override
+    public final Bytes answerForLimitedCaller(Bytes answer, UnaryOperator<String> shown) {
+        return QueryAnswers.withRefusal(answer, refusal -> refusalForLimitedCaller(refusal, shown));
+    }
+
     /** Lets a node read the pending messages. */
     @Internal
     @Override

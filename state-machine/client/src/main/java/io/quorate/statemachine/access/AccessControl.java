@@ -17,17 +17,26 @@ public final class AccessControl {
     private static final String BEARER = "Bearer ";
 
     private final AuditLog audit;
+    private final Disclosure disclosure;
     private volatile Optional<AccessPolicy> policy;
     private volatile Optional<String> rejection = Optional.empty();
 
     public AccessControl(NodeId node, Optional<AccessPolicy> policy) {
         this.audit = new AuditLog(line -> log.info("[{}] {}", node, line), System::nanoTime);
+        Logger details = LoggerFactory.getLogger(Disclosure.class);
+        this.disclosure = new Disclosure(node, line -> details.info("[{}] {}", node, line), System::nanoTime);
         this.policy = policy;
     }
 
     /** Returns whether there is a policy. This never changes. If there is one, a port asks for a certificate without requiring it. */
     public boolean isEnforced() {
         return policy.isPresent();
+    }
+
+    /** Returns what keeps stored values out of the messages for callers that may not read them. */
+    @Internal
+    public Disclosure disclosure() {
+        return disclosure;
     }
 
     /** Returns the policy in force. */

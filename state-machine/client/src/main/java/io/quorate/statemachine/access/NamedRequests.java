@@ -1,5 +1,6 @@
 package io.quorate.statemachine.access;
 
+import java.util.function.UnaryOperator;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 
@@ -17,4 +18,14 @@ public interface NamedRequests {
 
     /** Returns the query to run in place of a limited caller's, so that a description of the service quotes none of its data. */
     Bytes queryForLimitedCaller(Bytes query);
+
+    /**
+     * Returns a command's refusal as a limited caller gets it.
+     *
+     * @param shown replaces each {@link StoredText} in a message
+     */
+    Bytes refusalForLimitedCaller(Bytes refusal, UnaryOperator<String> shown);
+
+    /** Does the same for the answer to a query, if that is a refusal. */
+    Bytes answerForLimitedCaller(Bytes answer, UnaryOperator<String> shown);
 }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.client.wire.ClientRequest.AppendGroup;
 import io.quorate.statemachine.host.AppendListener;
 import io.quorate.statemachine.store.hosted.ManagedShard;
@@ -54,7 +55,7 @@ final class AppendAnswers implements AppendListener {
     void failed(RuntimeException bug) {
         for (int position = 0; position < answered.length; position++) {
             if (isUnanswered(position)) {
-                completed(position, new Indeterminate("internal error: " + bug));
+                completed(position, new Indeterminate("internal error: " + StoredText.of(group.shard(), bug.toString())));
             }
         }
     }

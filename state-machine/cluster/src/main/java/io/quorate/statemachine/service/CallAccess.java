@@ -1,5 +1,7 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.wal.log.Bytes;
+import io.quorate.statemachine.client.wire.AdminReply;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
@@ -80,6 +82,19 @@ final class CallAccess {
             decision = current;
         }
         return current.caller();
+    }
+
+    /** Returns a message without the stored values that the caller may not read. */
+    String shown(String message) {
+        return control.disclosure().shownTo(caller(), message);
+    }
+
+    /** Does the same for a reply. */
+    AdminReply shown(AdminReply reply) {
+        return switch (reply) {
+            case AdminReply.Done(Bytes json) -> new AdminReply.Done(control.disclosure().jsonShownTo(caller(), json));
+            case AdminReply.Failed(String error, String message) -> new AdminReply.Failed(error, shown(message));
+        };
     }
 
     /** Returns the check for a group of requests, if the caller has permissions in place of a role. */

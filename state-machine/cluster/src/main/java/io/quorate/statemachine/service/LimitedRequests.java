@@ -158,12 +158,15 @@ final class LimitedRequests {
                 answer);
     }
 
+    static Optional<NamedRequests> namesOf(ManagedShard replica) {
+        return replica.ordering() == Ordering.TOTAL && replica.hostedApplication().instance() instanceof NamedRequests names
+                ? Optional.of(names)
+                : Optional.empty();
+    }
+
     private static <T> Optional<T> ask(ManagedShard replica, Function<NamedRequests, Optional<T>> question) {
         try {
-            return replica.ordering() == Ordering.TOTAL
-                            && replica.hostedApplication().instance() instanceof NamedRequests names
-                    ? question.apply(names)
-                    : Optional.empty();
+            return namesOf(replica).flatMap(question);
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();
         }

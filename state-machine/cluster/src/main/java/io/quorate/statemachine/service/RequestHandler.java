@@ -1,5 +1,6 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.client.authority.GenerationFloor;
 import io.quorate.statemachine.client.concurrent.Completions;
@@ -53,6 +54,7 @@ final class RequestHandler {
     private final ResultRoom results;
     private final Optional<CallAccess> access;
     private final StreamCaller caller;
+    private final ShownAnswers shown;
     private final Consumer<Answer> answers;
     /** Why nothing of this stream can be served; empty if it can. */
     private Optional<String> wrongCluster = Optional.empty();
@@ -69,7 +71,8 @@ final class RequestHandler {
         this.caller = caller;
         this.access = caller.access();
         this.served = served;
-        this.answers = answers;
+        this.shown = new ShownAnswers(access);
+        this.answers = answer -> answers.accept(shown.of(answer));
         this.results = results;
     }
 
@@ -368,7 +371,7 @@ final class RequestHandler {
             } else {
                 ManagedShard shard = target.shard().get();
                 Optional<Bytes> permitted =
-                        limits.isPresent() ? limits.get().screen(id, query, shard) : Optional.of(query);
+                        limits.isPresent() ? limits.get().screen(id, query, shard).map(shown::withOriginalDigest) : Optional.of(query);
                 if (permitted.isPresent()) {
                     query(
                             new PendingQuery(id, query.length(), shard),
@@ -423,7 +426,8 @@ final class RequestHandler {
         }
 
         @Override
-        public void accept(QueryResult result, Throwable failure) {
+        public void accept(QueryResult original, Throwable failure) {
+            QueryResult result = failure == null ? shown.of(shard, original) : original;
             served.giveRoomBack(credit + ServedShards.REQUEST_BYTES);
             if (failure != null) {
                 refuse(Completions.cause(failure));
@@ -448,10 +452,10 @@ final class RequestHandler {
                         String.valueOf(unavailable.getMessage()),
                         unavailable.owner()));
             } else if (failure instanceof IllegalArgumentException malformed) {
-                refuse(RejectReason.INVALID, String.valueOf(malformed.getMessage()));
+                refuse(RejectReason.INVALID, shown.markIfLimited(String.valueOf(malformed.getMessage())));
             } else {
                 LOG.error("[{}] query failed", shard.descriptor().shard(), failure);
-                refuse(RejectReason.UNAVAILABLE, "internal error: " + failure);
+                refuse(RejectReason.UNAVAILABLE, "internal error: " + StoredText.of(shard.descriptor().shard(), failure.toString()));
             }
         }
 

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node.messages;
 
+import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.app.Inspectable.MessageCounts;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
@@ -27,7 +28,7 @@ final class MessageFindings {
         if (seconds >= BACKLOG_SECONDS) {
             String causes = obstacles.isEmpty()
                     ? "a receiver is slow, or the route sends a key to no shard"
-                    : String.join("; ", obstacles.subList(0, Math.min(obstacles.size(), MAX_OBSTACLES)));
+                    : StoredText.of(shard, String.join("; ", obstacles.subList(0, Math.min(obstacles.size(), MAX_OBSTACLES))));
             findings.add(new ClusterFinding(
                     Code.MESSAGES_PENDING,
                     "",

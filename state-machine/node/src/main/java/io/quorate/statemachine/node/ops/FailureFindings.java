@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.store.hosted.ManagedShard;
@@ -31,10 +32,10 @@ final class FailureFindings {
         List<ClusterFinding> findings = new ArrayList<>();
         failures.checkpointProblem()
                 .ifPresent(why -> findings.add(new ClusterFinding(
-                        Code.CHECKPOINT_FAILING, node.value(), shard.value(), shard + " on " + node + ": " + why)));
+                        Code.CHECKPOINT_FAILING, node.value(), shard.value(), shard + " on " + node + ": " + StoredText.of(shard, why))));
         failures.mergeProblem()
                 .ifPresent(why -> findings.add(new ClusterFinding(
-                        Code.MERGE_FAILING, node.value(), shard.value(), shard + " on " + node + ": " + why)));
+                        Code.MERGE_FAILING, node.value(), shard.value(), shard + " on " + node + ": " + StoredText.of(shard, why))));
         if (failures.isStalled(nowNanos)) {
             findings.add(new ClusterFinding(
                     Code.STORE_STALLED,

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.client.authority.ClusterFacts;
 import io.quorate.statemachine.client.authority.Ruling;
@@ -102,7 +103,7 @@ final class StatusOperation {
                 .map(shard -> replica(host.get(), shard, request.brief().isEmpty()))
                 .toList();
         Map<String, String> failures = new TreeMap<>();
-        unopened.current().forEach((shard, why) -> failures.put(shard.value(), why));
+        unopened.current().forEach((shard, why) -> failures.put(shard.value(), StoredText.of(shard, why)));
         Map<String, Generation> floors = new TreeMap<>();
         for (ShardId shard : named) {
             facts.filter(known -> known.of(shard).isPresent())
@@ -121,7 +122,7 @@ final class StatusOperation {
                 self.cluster(),
                 replicas,
                 failures,
-                host.map(shards -> shards.damaged().reasons()).orElse(Map.of()),
+                host.map(shards -> marked(shards.damaged().reasons())).orElse(Map.of()),
                 host.map(shards -> others(shards, named, all)).orElse(List.of()),
                 facts.map(ClusterFacts::era),
                 floors,
@@ -135,6 +136,14 @@ final class StatusOperation {
                 Optional.of(BuildInfo.CURRENT.release()),
                 Optional.of(BuildInfo.CURRENT.commit()),
                 all ? findings(replicas) : List.of());
+    }
+
+    
+    /** The exception of a damaged store, or of an application's own state, may quote rows. */
+    private static Map<String, String> marked(Map<String, String> reasons) {
+        Map<String, String> marked = new TreeMap<>(reasons);
+        marked.replaceAll((shard, why) -> StoredText.of(new ShardId(shard), why));
+        return marked;
     }
 
     /** Names the members of the replicas that the reply leaves out, and of the named shards that this node does not serve. */

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.app.Inspectable.Backlog;
 import io.quorate.statemachine.app.Inspectable.Report;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
@@ -40,7 +41,7 @@ final class TableFindings {
         }
         report.badRow()
                 .ifPresent(problem -> findings.add(
-                        new ClusterFinding(Code.ROW_INCOMPATIBLE, "", shard.value(), "in " + shard + ", " + problem)));
+                        new ClusterFinding(Code.ROW_INCOMPATIBLE, "", shard.value(), "in " + shard + ", " + StoredText.of(shard, problem))));
         for (Backlog backlog : report.backlogs()) {
             long seconds = backlog.ageSeconds(nowMillis).orElse(0L);
             if (backlog.events() >= BACKLOG_EVENTS || seconds >= BACKLOG_SECONDS) {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import java.util.Optional;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.log.CommittedLog;
 import io.quorate.statemachine.shard.log.MissingEntries;
@@ -31,7 +32,7 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
             ShardFile file, EntryMarks marks, MissingEntries others, Function<ReplicaDriver, ConsensusGroup> engine) {
         ShardDescriptor descriptor = file.descriptor();
         UUID group = descriptor.groupId();
-        ReplicaHealth health = new ReplicaHealth(descriptor.consensus());
+        ReplicaHealth health = new ReplicaHealth(descriptor.consensus(), Optional.of(descriptor.shard()));
         LogIdentity identity = new LogIdentity(descriptor.cluster(), descriptor.shard(), descriptor.generation());
         CommittedLog committed = new CommittedLog(
                 SlotSegments.onDisk(

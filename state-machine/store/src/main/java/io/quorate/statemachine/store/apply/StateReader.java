@@ -1,5 +1,6 @@
 package io.quorate.statemachine.store.apply;
 
+import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.app.StateView;
@@ -46,6 +47,7 @@ import java.util.function.UnaryOperator;
 
 /** Reads from a replica's store, while it is there and whole. Any thread. */
 public final class StateReader {
+    private final ShardId shard;
     private final Application application;
     private final boolean namesKeys;
     private final RequestFailures failures;
@@ -77,6 +79,7 @@ public final class StateReader {
             SharedUse use,
             Supplier<StateStore> store,
             Supplier<StateFacts> facts) {
+        this.shard = shard;
         this.failures = new RequestFailures(shard);
         this.application = application;
         this.namesKeys = NamedKeys.areNamedBy(application);
@@ -90,7 +93,7 @@ public final class StateReader {
 
     /** @param why nothing can be read; empty if it can */
     void refuseBecause(Optional<String> why) {
-        unreadable = why;
+        unreadable = why.map(text -> StoredText.of(shard, text));
     }
 
     void useOutcomes(RecentOutcomes ofReplica) {

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.store.health;
 
+import io.quorate.topology.ShardId;
+import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.store.replica.ApplyFailedException;
 import io.quorate.statemachine.store.replica.EntryHeldException;
 import io.quorate.statemachine.store.replica.SkippedEntryAppliedException;
@@ -18,6 +20,9 @@ public final class ReplicaHealth {
     private static final String WARNING = "warning: ";
 
     private final String engine;
+    /** Empty where the replica has no descriptor yet. */
+    private final Optional<ShardId> shard;
+
     private final Activity activity = new Activity();
     private volatile Optional<ReplicaProblem> warning = Optional.empty();
     private volatile LogDemand logDemand = new LogDemand() {};
@@ -49,6 +54,11 @@ public final class ReplicaHealth {
     }
 
     public ReplicaHealth(Consensus consensus) {
+        this(consensus, Optional.empty());
+    }
+
+    public ReplicaHealth(Consensus consensus, Optional<ShardId> shard) {
+        this.shard = shard;
         this.engine = consensus.engine().substring(0, 1).toUpperCase(Locale.ROOT)
                 + consensus.engine().substring(1);
     }
@@ -76,10 +86,15 @@ public final class ReplicaHealth {
         diverged |= cause instanceof SkippedEntryAppliedException;
         parked = diverged
                 ? cause.getMessage()
-                : "cannot apply the entry at index " + index + ", behind lsn " + applied + ": " + cause;
+                : "cannot apply the entry at index " + index + ", behind lsn " + applied + ": " + marked(cause.toString());
         if (cause instanceof ApplyFailedException) {
             parked += ". If every replica fails at it and no fix is possible, see 'quorate shards skip --help'";
         }
+    }
+
+    /** An exception of the application or of its store may quote rows. */
+    private String marked(String text) {
+        return shard.map(id -> StoredText.of(id, text)).orElseGet(() -> StoredText.ofAnyShard(text));
     }
 
     /** True if its state is another than that of the others: nothing but a snapshot or rebuilding it from them mends that. */
@@ -196,7 +211,7 @@ public final class ReplicaHealth {
     /** Stops a replica whose store does not open, and returns true if nothing else forbids reopening its group. */
     public synchronized boolean storeFailed(String why) {
         boolean mayReopen = !logBroken && !closing && refusal.isEmpty();
-        refuse(refusal.orElse(ReplicaProblem.failed(why)));
+        refuse(refusal.orElse(ReplicaProblem.failed(marked(why))));
         return mayReopen;
     }
 
