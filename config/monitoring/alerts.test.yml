@@ -240,6 +240,24 @@ tests:
         exp_samples:
           - {labels: '{alertname="QuorateWritesRejected", shard="s", reason="queue_full"}', value: 1}
 
+  - name: a handler that keeps failing is reported, but bad input, a burst and refusals are silent
+    interval: 1m
+    input_series:
+      - *scraped
+      - {series: 'quorate_request_calls_total{shard="s", request="Bug"}', values: 0+10x30}
+      - {series: 'quorate_request_refusals_total{shard="s", request="Bug", code="handler-failed"}', values: 0+10x12 120x17}
+      - {series: 'quorate_request_calls_total{shard="s", request="Input"}', values: 0+100x30}
+      - {series: 'quorate_request_refusals_total{shard="s", request="Input", code="handler-failed"}', values: 0+10x30}
+      - {series: 'quorate_request_refusals_total{shard="s", request="Input", code="no-funds"}', values: 0+80x30}
+      - {series: 'quorate_request_calls_total{shard="s", request="Burst"}', values: 0 0 50x28}
+      - {series: 'quorate_request_refusals_total{shard="s", request="Burst", code="handler-failed"}', values: 0 0 50x28}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="QuorateHandlerFailing", shard="s", request="Bug"}', value: 1}
+      - {expr: *firing, eval_time: 20m, exp_samples: []}
+
   - name: a gossip replica stays away
     interval: 1m
     input_series:

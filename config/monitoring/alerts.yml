@@ -187,6 +187,17 @@ groups:
           description: >-
             Look for long garbage collections, packet loss or a slow disk. `quorate failover history` lists deliberate moves.
 
+      # The share keeps one caller's bad input silent. The finding handler_failing covers a request whose every call fails.
+      - alert: QuorateHandlerFailing
+        expr: |
+          sum by (cluster, shard, request) (increase(quorate_request_refusals_total{code="handler-failed"}[5m])) >= 3
+          > 0.5 * sum by (cluster, shard, request) (increase(quorate_request_calls_total[5m]))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The handler of {{ $labels.request }} throws an exception in most of its calls."
+          description: "Read the exception in the log of the shard's leader, and deploy a build that corrects it."
+
       - alert: QuorateWritesRejected
         expr: |
           sum by (cluster, shard, reason) (

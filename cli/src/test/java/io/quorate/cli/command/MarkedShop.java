@@ -1,6 +1,5 @@
 package io.quorate.cli.command;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.quorate.tables.Index;
 import io.quorate.tables.Reads;
 import io.quorate.tables.Refusal;
@@ -10,6 +9,7 @@ import io.quorate.tables.Table;
 import io.quorate.tables.TableApplication;
 import io.quorate.tables.Writes;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -19,9 +19,9 @@ final class MarkedShop extends TableApplication {
     static final String OWN_WORDS = "the unique name is taken, in the handler's own words";
 
     /** Counts the runs of the handlers. */
- static final AtomicInteger READS = new AtomicInteger();
+    static final AtomicInteger READS = new AtomicInteger();
 
- /** Set while the build cannot read its rows. */
+    /** Set while the build cannot read its rows. */
     static volatile boolean rejectsRows;
 
     record User(String tenant, String name, String email) {
@@ -81,35 +81,42 @@ final class MarkedShop extends TableApplication {
 
     static final Schema SCHEMA = firstVersion().version(2).index(BY_EMAIL).build();
 
- MarkedShop(boolean indexed) { super(indexed ? SCHEMA : firstVersion().build()); }
+    MarkedShop(boolean indexed) {
+        super(indexed ? SCHEMA : firstVersion().build());
+    }
 
- private static Schema.Builder firstVersion() { return Schema.builder("shop", Call.class)
-            .table(USERS)
-            .table(COPIES)
-            .command(Fill.class, (it, state) -> {
-                state.put(USERS, new User(it.tenant(), MARK + it.name(), MARK + "@example.com"));
-                return null;
-            })
-            .command(Do.class, (it, state) -> write(it, state))
-            .command(Crash.class, (it, state) -> {
-                throw new AssertionError(state.list(USERS.where(it.tenant())));
-            })
-            .query(Ask.class, (it, state) -> read(it.slip(), state.list(USERS.where(it.tenant())), state))
-            .queryAll(AskAll.class, (it, state) -> read(it.slip(), state.list(USERS.all()), state), Long::sum)
-            .queryAll(Join.class, (it, state) -> 0L, (first, second) -> {
-                throw new IllegalStateException("cannot merge " + MARK);
-            }); }
+    private static Schema.Builder firstVersion() {
+        return Schema.builder("shop", Call.class)
+                .table(USERS)
+                .table(COPIES)
+                .command(Fill.class, (it, state) -> {
+                    state.put(USERS, new User(it.tenant(), MARK + it.name(), MARK + "@example.com"));
+                    return null;
+                })
+                .command(Do.class, (it, state) -> write(it, state))
+                .command(Crash.class, (it, state) -> {
+                    throw new AssertionError(state.list(USERS.where(it.tenant())));
+                })
+                .query(Ask.class, (it, state) -> read(it.slip(), state.list(USERS.where(it.tenant())), state))
+                .queryAll(AskAll.class, (it, state) -> read(it.slip(), state.list(USERS.all()), state), Long::sum)
+                .queryAll(Join.class, (it, state) -> 0L, (first, second) -> {
+                    throw new IllegalStateException("cannot merge " + MARK);
+                });
+    }
 
     private static long read(Slip slip, List<User> users, Reads state) {
         READS.incrementAndGet();
-User first = users.getFirst();
+        User first = users.getFirst();
         return switch (slip) {
             case DUPLICATE_IN_A_MAP ->
-                users.stream().collect(Collectors.toMap(User::email, Function.identity())).size();
+                users.stream()
+                        .collect(Collectors.toMap(User::email, Function.identity()))
+                        .size();
             case PARSE -> Long.parseLong(first.email());
             case CHECKED_ARGUMENT -> throw new IllegalArgumentException("not active: " + first);
             case READ_INDEX -> state.count(BY_EMAIL.where(first.tenant()));
-            case READ_FOREIGN_KEY -> state.get(USERS, new Key(first.email(), "")).stream().count();
+            case READ_FOREIGN_KEY ->
+                state.get(USERS, new Key(first.email(), "")).stream().count();
             case OWN_REFUSAL -> throw new Refusal(Refusal.DUPLICATE_VALUE, OWN_WORDS);
             default -> users.size();
         };

@@ -10,10 +10,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.quorate.cli.command.MarkedShop.Slip;
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.server.tls.TlsMaterial;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.server.api.ClusterApi;
 import io.quorate.server.http.HttpRoute;
+import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.access.Disclosure;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
@@ -63,7 +63,7 @@ class MarkedValuesTest {
     private LocalCluster nodes;
     private HttpClient browser;
     private String http;
- private volatile boolean indexed;
+    private volatile boolean indexed;
 
     @AfterEach
     void stop() throws IOException {
@@ -85,6 +85,8 @@ class MarkedValuesTest {
                 .contains(MarkedShop.OWN_WORDS, "[code: duplicate-value]", "the unique index by-email already has");
         assertEachIdIsLogged(limited);
         aWatchOfARefusalStaysQuiet();
+
+        aHandlerThatKeepsFailingIsAFindingUntilItSucceeds();
 
         MarkedShop.rejectsRows = true;
         assertThat(answer("web", "POST", "api/v1/shards/shop/queries/Ask", json(Slip.NONE)))
@@ -115,13 +117,15 @@ class MarkedValuesTest {
                     + CommandRun.run("certs token " + token + " --save " + file).out());
         }
         browser = HttpClient.newBuilder()
-                .sslContext(TlsMaterial.load(credentials.certificate("operator")).context())
+                .sslContext(
+                        TlsMaterial.load(credentials.certificate("operator")).context())
                 .build();
         http = "127.0.0.1:" + FreePorts.pick(1).get(0);
         nodes = LocalCluster.daemons(directory, name -> new MarkedShop(indexed));
         nodes.start(1, credentials.settings("n1") + "\nhttp: " + http);
         Path route = Files.writeString(
-                directory.resolve("shop.yaml"), "routes: {shop: {ranges: [{to: m, shard: low}, {from: m, shard: high}]}}");
+                directory.resolve("shop.yaml"),
+                "routes: {shop: {ranges: [{to: m, shard: low}, {from: m, shard: high}]}}");
         for (String line : List.of(
                 "init",
                 "shards create low --replicas 1 --application shop",
@@ -130,15 +134,21 @@ class MarkedValuesTest {
                 "topology apply " + route + " --yes",
                 "tables call shop Fill {\"tenant\":\"ann\",\"name\":\"1\"}",
                 "tables call shop Fill {\"tenant\":\"ann\",\"name\":\"2\"}",
-                "tables call shop Fill {\"tenant\":\"tom\",\"name\":\"1\"}")) { operate(line); }
- indexed = true; restart(); operate("shards upgrade shop");
+                "tables call shop Fill {\"tenant\":\"tom\",\"name\":\"1\"}")) {
+            operate(line);
+        }
+        indexed = true;
+        restart();
+        operate("shards upgrade shop");
         await().atMost(TIMEOUT).until(() -> command("reader", "status").contains("some rows are duplicates"));
     }
 
-    private void operate(String line) { CommandRun.run(line + " --server " + nodes.address(1) + credentials.tokenOptions("operator")); }
+    private void operate(String line) {
+        CommandRun.run(line + " --server " + nodes.address(1) + credentials.tokenOptions("operator"));
+    }
 
- private void restart() throws IOException {
-        nodes.stop(1);
+    private void restart() throws IOException {
+        nodes.stopInOrder("n1"); // With a checkpoint, the start applies no row again.
         nodes.start(1, credentials.settings("n1") + "\nhttp: " + http);
     }
 
@@ -162,7 +172,10 @@ class MarkedValuesTest {
                     texts.add(textOf(() -> watch.next(TIMEOUT)));
                 }
                 Bytes withoutShapes = MarkedShop.SCHEMA.encode(new MarkedShop.Ask("ann", slip));
-                texts.add(textOf(() -> router.at(Bytes.utf8("ann")).queryAndWait(withoutShapes).value().utf8()));
+                texts.add(textOf(() -> router.at(Bytes.utf8("ann"))
+                        .queryAndWait(withoutShapes)
+                        .value()
+                        .utf8()));
                 texts.add(answer(token, "POST", path + "/commands/Do", json(slip)));
                 texts.add(answer(token, "POST", path + "/queries/Ask", json(slip)));
                 texts.add(answer(token, "POST", path + "/watches/Ask", json(slip)));
@@ -176,10 +189,16 @@ class MarkedValuesTest {
     }
 
     private void assertEachIdIsLogged(String answers) {
-        List<String> ids = ID.matcher(answers).results().map(found -> found.group(1)).distinct().toList();
+        List<String> ids = ID.matcher(answers)
+                .results()
+                .map(found -> found.group(1))
+                .distinct()
+                .toList();
         assertThat(ids).hasSizeGreaterThan(5);
         for (String id : ids) {
-            assertThat(logged.list).map(ILoggingEvent::getFormattedMessage).anyMatch(line -> line.contains(id) && line.contains(MARK));
+            assertThat(logged.list)
+                    .map(ILoggingEvent::getFormattedMessage)
+                    .anyMatch(line -> line.contains(id) && line.contains(MARK));
         }
     }
 
@@ -194,8 +213,21 @@ class MarkedValuesTest {
         }
     }
 
+    private void aHandlerThatKeepsFailingIsAFindingUntilItSucceeds() throws Exception {
+        String path = "api/v1/shards/shop/commands/Do";
+        for (int i = 0; i < 3; i++) {
+            answer("web", "POST", path, json(Slip.PARSE));
+        }
+        assertThat(command("other", "status"))
+                .contains("handler_failing", "the command Do has thrown")
+                .doesNotContain(MARK);
+        answer("web", "POST", path, json(Slip.NONE));
+        assertThat(command("other", "status")).doesNotContain("the command Do has thrown");
+    }
+
     private void onlyReadersSeeTheReason(String reason) throws Exception {
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(command("reader", "status")).contains(reason));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(command("reader", "status")).contains(reason));
         assertThat(command("own", "status")).contains(reason);
         String limited = everyReport("other");
         assertThat(limited).contains("withheld").doesNotContain(MARK);
@@ -206,10 +238,11 @@ class MarkedValuesTest {
     private String everyReport(String token) throws Exception {
         List<String> texts = new ArrayList<>(List.of(command(token, "status"), command(token, "status --json")));
         List<String> paths = new ArrayList<>(List.of("/health", "/ready", "/serving", "/metrics"));
-        new ClusterApi(HeapShares.ofJvm()).routes().stream()
-                .filter(route -> route.method().equals("GET"))
-                .map(HttpRoute::path)
-                .forEach(paths::add);
+        new ClusterApi(HeapShares.ofJvm())
+                .routes().stream()
+                        .filter(route -> route.method().equals("GET"))
+                        .map(HttpRoute::path)
+                        .forEach(paths::add);
         for (String path : paths) {
             texts.add(answer(token, "GET", path.substring(1).replaceAll("\\{[^}]*}", "low"), ""));
         }
@@ -233,7 +266,8 @@ class MarkedValuesTest {
     }
 
     private String command(String token, String line) {
-        CommandRun run = CommandRun.of((line + " --server " + nodes.address(1) + credentials.tokenOptions(token)).split(" "));
+        CommandRun run =
+                CommandRun.of((line + " --server " + nodes.address(1) + credentials.tokenOptions(token)).split(" "));
         return run.out() + run.err();
     }
 
@@ -244,7 +278,8 @@ class MarkedValuesTest {
                 .header("Content-Type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
-        try (Stream<String> lines = browser.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+        try (Stream<String> lines =
+                browser.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
             return lines.takeWhile(line -> !line.isEmpty()).collect(Collectors.joining("\n"));
         }
     }

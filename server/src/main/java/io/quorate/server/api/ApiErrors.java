@@ -1,12 +1,12 @@
 package io.quorate.server.api;
 
-import io.quorate.tables.wire.RefusalText;
-import io.quorate.statemachine.access.StoredText;
 import io.quorate.server.http.HttpProblem;
+import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tables.calls.CallException;
+import io.quorate.tables.wire.RefusalText;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
@@ -70,9 +70,15 @@ final class ApiErrors {
         String message = failure.getMessage();
         return switch (failure.reason()) {
             case BAD_REQUEST -> new HttpProblem(400, failure.code().orElse("INVALID"), message);
-            case QUERY_FAILED -> new HttpProblem(500, "QUERY_FAILED", message).forLimitedCallers("the query has failed: " + StoredText.ofAnyShard(message));
+            case QUERY_FAILED ->
+                new HttpProblem(500, "QUERY_FAILED", message)
+                        .forLimitedCallers("the query has failed: " + StoredText.ofAnyShard(message));
             case UNKNOWN_REQUEST -> new HttpProblem(404, UNKNOWN_REQUEST, message);
-            case REFUSED -> new HttpProblem(409, failure.code().orElse("REFUSED"), message).forLimitedCallers(new RefusalText(message, failure.code()).withValuesMarked().orElse(message));
+            case REFUSED ->
+                new HttpProblem(409, failure.code().orElse("REFUSED"), message)
+                        .forLimitedCallers(new RefusalText(message, failure.code())
+                                .withValuesMarked()
+                                .orElse(message));
             case NO_TABLES -> new HttpProblem(409, "WRONG_APPLICATION", message);
             case OLD_RELEASE -> new HttpProblem(501, "UNSUPPORTED", message);
             case UNREADABLE_RESULT -> HttpProblem.indeterminate(500, "FAILED", message);

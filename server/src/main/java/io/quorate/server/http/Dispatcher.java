@@ -132,7 +132,8 @@ final class Dispatcher {
         return refusal(
                 exchange,
                 HttpProblem.indeterminate(
-                        500, "INTERNAL", "failed: " + failure.getMessage() + "; the node's log has more").forLimitedCallers("failed: " + StoredText.ofAnyShard(String.valueOf(failure.getMessage()))));
+                                500, "INTERNAL", "failed: " + failure.getMessage() + "; the node's log has more")
+                        .forLimitedCallers("failed: " + StoredText.ofAnyShard(String.valueOf(failure.getMessage()))));
     }
 
     private static HttpReply refusal(Exchange exchange, HttpProblem whole) {
@@ -163,7 +164,7 @@ final class Dispatcher {
             if (variables.isPresent() && route.method().equals(method)) {
                 exchange.route = Optional.of(route);
                 exchange.call = Optional.of(new HttpCall(request, route, variables.get(), guard));
- return serve(exchange, exchange.call.get());
+                return serve(exchange, exchange.call.get());
             } else if (variables.isPresent()) {
                 allowed.add(route.method().equals("GET") ? "GET, HEAD" : route.method());
             }

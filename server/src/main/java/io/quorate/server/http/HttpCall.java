@@ -94,7 +94,8 @@ public final class HttpCall {
 
     /** Returns a problem without the stored values that the caller may not read now. Any thread may call this. */
     public HttpProblem shown(HttpProblem problem) {
-        return problem.shownTo(guard.asReaderOfData(currentCaller.get()), guard.access().disclosure());
+        return problem.shownTo(
+                guard.asReaderOfData(currentCaller.get()), guard.access().disclosure());
     }
 
     /** Does the same for the messages in a reply. The lanes that carry data have none, and their values stay as they are. */

@@ -1,10 +1,10 @@
 package io.quorate.server.http;
 
-import io.quorate.statemachine.access.Disclosure;
-import io.quorate.statemachine.access.Caller;
-import io.quorate.statemachine.access.StoredText;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.access.Caller;
+import io.quorate.statemachine.access.Disclosure;
+import io.quorate.statemachine.access.StoredText;
 import io.quorate.wal.log.Bytes;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpStatus;

@@ -1,11 +1,11 @@
 package io.quorate.tables;
 
 import io.quorate.tables.codec.CodecException;
-import java.util.function.UnaryOperator;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.keys.StoreKeys;
 import io.quorate.wal.log.Bytes;
+import java.util.function.UnaryOperator;
 
 /** The answer to an application's query is a tuple: true and the result's elements, or false and the bytes of a refusal's text. */
 final class QueryAnswers {

@@ -1,17 +1,17 @@
 package io.quorate.tables;
 
-import io.quorate.tables.wire.RefusalText;
-import java.util.function.UnaryOperator;
 import io.quorate.statemachine.access.Permission;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.CallQuery;
+import io.quorate.tables.wire.RefusalText;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Says which permission opens a request. It reads a request as {@link TableApplication} does when it runs it, and gives no permission for a

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.access;
 
-import java.util.function.UnaryOperator;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * An application that can tell which permission the bytes of a request need. A limited caller can send nothing to any other application.

@@ -45,7 +45,8 @@ public final class StoredText {
      * @param json true if the text is a JSON document, in which a part also ends with its string
      * @param mayRead gets the shard that a mark names
      */
-    static String filter(String text, boolean json, Predicate<Optional<ShardId>> mayRead, UnaryOperator<String> replace) {
+    static String filter(
+            String text, boolean json, Predicate<Optional<ShardId>> mayRead, UnaryOperator<String> replace) {
         if (!text.contains(START)) {
             return text;
         }

@@ -17,7 +17,11 @@ class DisclosureTest {
     private static final ShardId THEIRS = new ShardId("theirs");
     private static final Caller READER = new Caller("token all", true, Optional.of(AccessRole.READER));
     private static final Caller TENANT = new Caller(
-            "token tenant", true, Optional.empty(), new ShardRoles(Map.of("mine", AccessRole.READER)), Optional.empty());
+            "token tenant",
+            true,
+            Optional.empty(),
+            new ShardRoles(Map.of("mine", AccessRole.READER)),
+            Optional.empty());
 
     private final List<String> log = new ArrayList<>();
     private long nowNanos;
@@ -29,7 +33,8 @@ class DisclosureTest {
 
         assertThat(disclosure.shownTo(READER, message)).isEqualTo(message);
         assertThat(disclosure.shownTo(TENANT, message)).contains("apple").doesNotContain("pear", "plum");
-        assertThat(disclosure.shownTo(READER, StoredText.of(ShardId.METADATA, "fig"))).doesNotContain("fig");
+        assertThat(disclosure.shownTo(READER, StoredText.of(ShardId.METADATA, "fig")))
+                .doesNotContain("fig");
     }
 
     @Test
@@ -39,7 +44,11 @@ class DisclosureTest {
 
         assertThat(disclosure.shownTo(TENANT, message)).isEqualTo(shown);
         assertThat(shown).matches("failed: \\(withheld; see \\w{16} in the log of node n1\\); try again");
-        assertThat(log).singleElement().asString().contains(shown.split(" ")[3], "token tenant", "pear", "plum").doesNotContain("\n");
+        assertThat(log)
+                .singleElement()
+                .asString()
+                .contains(shown.split(" ")[3], "token tenant", "pear", "plum")
+                .doesNotContain("\n");
     }
 
     @Test
@@ -61,13 +70,15 @@ class DisclosureTest {
     void aMarkThatWasCutOffEndsWithItsJsonString() {
         Bytes json = Bytes.utf8("{\"a\":\"<<data of theirs: \\\"pear\\\" and \\\\\",\"b\":\"apple\"}");
 
-        assertThat(disclosure.jsonShownTo(TENANT, json).utf8()).matches("\\{\"a\":\"\\(withheld[^\"]*\\)\",\"b\":\"apple\"}");
+        assertThat(disclosure.jsonShownTo(TENANT, json).utf8())
+                .matches("\\{\"a\":\"\\(withheld[^\"]*\\)\",\"b\":\"apple\"}");
     }
 
     @Test
     void aFloodIsStillWithheldButNotLoggedUntilTheNextMinute() {
         for (int i = 0; i < 2 * Disclosure.MAX_LINES_PER_MINUTE; i++) {
-            assertThat(disclosure.shownTo(TENANT, StoredText.of(THEIRS, "pear" + i))).doesNotContain("pear");
+            assertThat(disclosure.shownTo(TENANT, StoredText.of(THEIRS, "pear" + i)))
+                    .doesNotContain("pear");
         }
         assertThat(log).hasSize(Disclosure.MAX_LINES_PER_MINUTE);
 

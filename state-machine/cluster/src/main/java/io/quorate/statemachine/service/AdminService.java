@@ -50,7 +50,10 @@ public final class AdminService implements BindableService {
                         request.json(),
                         principal(call),
                         CallAccess.addressOf(call.getAttributes())));
-        return reply(request, () -> arguments.run(request.json(), run)).thenApply(reply -> CallAccess.of(call).map(access -> access.shown(reply)).orElse(reply)).thenApply(AdminReply::encode);
+        return reply(request, () -> arguments.run(request.json(), run))
+                .thenApply(reply ->
+                        CallAccess.of(call).map(access -> access.shown(reply)).orElse(reply))
+                .thenApply(AdminReply::encode);
     }
 
     static CompletableFuture<AdminReply> reply(AdminCall request, Supplier<CompletableFuture<Bytes>> run) {

@@ -55,7 +55,8 @@ final class AppendAnswers implements AppendListener {
     void failed(RuntimeException bug) {
         for (int position = 0; position < answered.length; position++) {
             if (isUnanswered(position)) {
-                completed(position, new Indeterminate("internal error: " + StoredText.of(group.shard(), bug.toString())));
+                completed(
+                        position, new Indeterminate("internal error: " + StoredText.of(group.shard(), bug.toString())));
             }
         }
     }

@@ -1,13 +1,13 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.wal.log.Bytes;
-import io.quorate.statemachine.client.wire.AdminReply;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
+import io.quorate.statemachine.client.wire.AdminReply;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
@@ -92,7 +92,8 @@ final class CallAccess {
     /** Does the same for a reply. */
     AdminReply shown(AdminReply reply) {
         return switch (reply) {
-            case AdminReply.Done(Bytes json) -> new AdminReply.Done(control.disclosure().jsonShownTo(caller(), json));
+            case AdminReply.Done(Bytes json) ->
+                new AdminReply.Done(control.disclosure().jsonShownTo(caller(), json));
             case AdminReply.Failed(String error, String message) -> new AdminReply.Failed(error, shown(message));
         };
     }

@@ -159,7 +159,8 @@ final class LimitedRequests {
     }
 
     static Optional<NamedRequests> namesOf(ManagedShard replica) {
-        return replica.ordering() == Ordering.TOTAL && replica.hostedApplication().instance() instanceof NamedRequests names
+        return replica.ordering() == Ordering.TOTAL
+                        && replica.hostedApplication().instance() instanceof NamedRequests names
                 ? Optional.of(names)
                 : Optional.empty();
     }

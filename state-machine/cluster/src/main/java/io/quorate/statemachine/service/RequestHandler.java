@@ -1,7 +1,7 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.client.authority.GenerationFloor;
 import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.client.concurrent.DeferredWakeups;
@@ -370,8 +370,9 @@ final class RequestHandler {
                 refuse(id, query.length(), target.reason(), target.message());
             } else {
                 ManagedShard shard = target.shard().get();
-                Optional<Bytes> permitted =
-                        limits.isPresent() ? limits.get().screen(id, query, shard).map(shown::withOriginalDigest) : Optional.of(query);
+                Optional<Bytes> permitted = limits.isPresent()
+                        ? limits.get().screen(id, query, shard).map(shown::withOriginalDigest)
+                        : Optional.of(query);
                 if (permitted.isPresent()) {
                     query(
                             new PendingQuery(id, query.length(), shard),
@@ -455,7 +456,9 @@ final class RequestHandler {
                 refuse(RejectReason.INVALID, shown.markIfLimited(String.valueOf(malformed.getMessage())));
             } else {
                 LOG.error("[{}] query failed", shard.descriptor().shard(), failure);
-                refuse(RejectReason.UNAVAILABLE, "internal error: " + StoredText.of(shard.descriptor().shard(), failure.toString()));
+                refuse(
+                        RejectReason.UNAVAILABLE,
+                        "internal error: " + StoredText.of(shard.descriptor().shard(), failure.toString()));
             }
         }
 

@@ -41,7 +41,8 @@ final class ShownAnswers {
         return switch (answer) {
             case Answer.Refused it ->
                 new Answer.Refused(it.id(), it.credit(), it.shard(), it.reason(), shown(it.message()), it.owner());
-            case Answer.Appended it -> new Answer.Appended(it.id(), it.credit(), it.shard(), of(it.shard(), it.outcome()));
+            case Answer.Appended it ->
+                new Answer.Appended(it.id(), it.credit(), it.shard(), of(it.shard(), it.outcome()));
             case Answer.Found _, Answer.Ready _ -> answer;
         };
     }

@@ -19,9 +19,12 @@ public record RefusalText(String message, Optional<String> code) {
      */
     private static final Map<String, Pattern> QUOTING = Map.of(
             "duplicate-value", Pattern.compile("(?s)the unique index \\S+ already has the values (.*)"),
-            "index-not-ready", Pattern.compile("(?s)index \\S+ is not ready: it is unique, but several rows have the values (.*)"),
+            "index-not-ready",
+                    Pattern.compile("(?s)index \\S+ is not ready: it is unique, but several rows have the values (.*)"),
             "wrong-shard", Pattern.compile("(?s)the key (\".*\") belongs to another shard"),
-            "bad-value", Pattern.compile("(?s)bad (?:value|key) for (?:table|index|outbox|timer|message|the result of) \\S+: (.*)"));
+            "bad-value",
+                    Pattern.compile(
+                            "(?s)bad (?:value|key) for (?:table|index|outbox|timer|message|the result of) \\S+: (.*)"));
 
     /**
      * Returns the message with the values that the library has quoted as a {@link StoredText}. It is empty for any other refusal, because a

@@ -114,6 +114,7 @@ public record ClusterFinding(
         MESSAGES_PENDING(Severity.WARNING),
         MESSAGES_REFUSED(Severity.WARNING),
         ROW_INCOMPATIBLE(Severity.WARNING),
+        HANDLER_FAILING(Severity.WARNING),
         SHARD_CREATING(Severity.WARNING),
         SHARD_AT_RISK(Severity.WARNING),
         NO_ROOM_FOR_COPY(Severity.NOTICE),

@@ -337,6 +337,12 @@ final class DefaultActions {
                         "tables",
                         "refused",
                         shard));
+            case HANDLER_FAILING ->
+                List.of(
+                        WAIT.explained(
+                                "If one caller's bad input is the cause, it ends with the next call that succeeds, or a minute after the last failure."),
+                        inspect(
+                                "Read the exception in the node's log, and deploy a build that corrects it. To correct a command, raise the version."));
             case ROW_INCOMPATIBLE ->
                 List.of(
                         inspect("If the row cannot be read or computed, correct the build before any upgrade."),

@@ -28,7 +28,8 @@ final class MessageFindings {
         if (seconds >= BACKLOG_SECONDS) {
             String causes = obstacles.isEmpty()
                     ? "a receiver is slow, or the route sends a key to no shard"
-                    : StoredText.of(shard, String.join("; ", obstacles.subList(0, Math.min(obstacles.size(), MAX_OBSTACLES))));
+                    : StoredText.of(
+                            shard, String.join("; ", obstacles.subList(0, Math.min(obstacles.size(), MAX_OBSTACLES))));
             findings.add(new ClusterFinding(
                     Code.MESSAGES_PENDING,
                     "",

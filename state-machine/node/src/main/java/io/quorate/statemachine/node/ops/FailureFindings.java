@@ -19,6 +19,15 @@ final class FailureFindings {
     static List<ClusterFinding> of(NodeId node, ManagedShard replica, long nowNanos) {
         ShardId shard = replica.descriptor().shard();
         List<ClusterFinding> findings = new ArrayList<>(of(node, shard, replica.recentFailures(), nowNanos));
+        if (replica.ordering() == Ordering.TOTAL) {
+            replica.hostedApplication()
+                    .failingRequests(nowNanos)
+                    .forEach(problem -> findings.add(new ClusterFinding(
+                            Code.HANDLER_FAILING,
+                            node.value(),
+                            shard.value(),
+                            shard + " on " + node + ": " + problem)));
+        }
         if (replica.ordering() == Ordering.TOTAL
                 && replica.slots().size() >= Slots.MOST
                 && replica.status().leads()) {
@@ -32,10 +41,16 @@ final class FailureFindings {
         List<ClusterFinding> findings = new ArrayList<>();
         failures.checkpointProblem()
                 .ifPresent(why -> findings.add(new ClusterFinding(
-                        Code.CHECKPOINT_FAILING, node.value(), shard.value(), shard + " on " + node + ": " + StoredText.of(shard, why))));
+                        Code.CHECKPOINT_FAILING,
+                        node.value(),
+                        shard.value(),
+                        shard + " on " + node + ": " + StoredText.of(shard, why))));
         failures.mergeProblem()
                 .ifPresent(why -> findings.add(new ClusterFinding(
-                        Code.MERGE_FAILING, node.value(), shard.value(), shard + " on " + node + ": " + StoredText.of(shard, why))));
+                        Code.MERGE_FAILING,
+                        node.value(),
+                        shard.value(),
+                        shard + " on " + node + ": " + StoredText.of(shard, why))));
         if (failures.isStalled(nowNanos)) {
             findings.add(new ClusterFinding(
                     Code.STORE_STALLED,

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.node.ops;
 
-import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.access.AccessControl;
+import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.client.authority.ClusterFacts;
 import io.quorate.statemachine.client.authority.Ruling;
 import io.quorate.statemachine.cluster.controller.RouteOperations;
@@ -138,7 +138,6 @@ final class StatusOperation {
                 all ? findings(replicas) : List.of());
     }
 
-    
     /** The exception of a damaged store, or of an application's own state, may quote rows. */
     private static Map<String, String> marked(Map<String, String> reasons) {
         Map<String, String> marked = new TreeMap<>(reasons);

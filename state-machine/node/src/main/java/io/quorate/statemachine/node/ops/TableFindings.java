@@ -40,8 +40,11 @@ final class TableFindings {
                             + " cannot be read, because some rows are duplicates"));
         }
         report.badRow()
-                .ifPresent(problem -> findings.add(
-                        new ClusterFinding(Code.ROW_INCOMPATIBLE, "", shard.value(), "in " + shard + ", " + StoredText.of(shard, problem))));
+                .ifPresent(problem -> findings.add(new ClusterFinding(
+                        Code.ROW_INCOMPATIBLE,
+                        "",
+                        shard.value(),
+                        "in " + shard + ", " + StoredText.of(shard, problem))));
         for (Backlog backlog : report.backlogs()) {
             long seconds = backlog.ageSeconds(nowMillis).orElse(0L);
             if (backlog.events() >= BACKLOG_EVENTS || seconds >= BACKLOG_SECONDS) {

@@ -11,6 +11,7 @@ import io.quorate.statemachine.store.replica.NamedKeys;
 import io.quorate.wal.log.Lsn;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The {@link ShardApplication} of one replica. */
 record ReplicaApplication(AppliedState state, ShardAppends appends) implements ShardApplication {
@@ -42,6 +43,16 @@ record ReplicaApplication(AppliedState state, ShardAppends appends) implements S
     @Override
     public List<RequestTotals> requestTotals() {
         return appends.requests().totals();
+    }
+
+    @Override
+    public List<String> failingRequests(long nowNanos) {
+        return Stream.of(
+                        appends.requests().failing(nowNanos).stream(),
+                        appends.failingCheck(nowNanos).stream(),
+                        state.reader().failing(nowNanos).stream())
+                .flatMap(problems -> problems)
+                .toList();
     }
 
     @Override

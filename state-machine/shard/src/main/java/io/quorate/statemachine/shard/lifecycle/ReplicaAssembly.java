@@ -1,6 +1,5 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import java.util.Optional;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.log.CommittedLog;
 import io.quorate.statemachine.shard.log.MissingEntries;
@@ -19,6 +18,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.segment.LogIdentity;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;

@@ -59,6 +59,10 @@ final class AppendValidation {
                 shard.node().limits());
     }
 
+    Optional<String> failing(long nowNanos) {
+        return check.failing(nowNanos);
+    }
+
     /** Returns where the appends wait for their check. */
     CheckQueue queue() {
         return queue;

@@ -20,7 +20,7 @@ final class CommandCheck {
 
     private CommandCheck(ShardId shard, Application application) {
         this.application = application;
-        this.failures = new RequestFailures(shard);
+        this.failures = new RequestFailures(shard, "check of commands");
     }
 
     /** Returns empty if the application has no check, so that its appends skip this step. */
@@ -28,6 +28,10 @@ final class CommandCheck {
         boolean checks = NamedKeys.overrides(application, "validate", Bytes.class, int.class)
                 || NamedKeys.areNamedBy(application);
         return checks ? Optional.of(new CommandCheck(shard, application)) : Optional.empty();
+    }
+
+    Optional<String> failing(long nowNanos) {
+        return failures.failing(nowNanos);
     }
 
     /** Gives a command the form in which it is logged, and checks it. Passes the records of sessions unchecked, and checks only the keys of a timer's. */
@@ -43,7 +47,9 @@ final class CommandCheck {
             append.logAs(Inspectable.recordToLog(application, record, applyVersion));
             Bytes command = append.record().payload();
             application.validate(command, applyVersion);
-            return NamedKeys.objectionToCommand(application, owned, command);
+            Optional<Rejected> objection = NamedKeys.objectionToCommand(application, owned, command);
+            failures.succeeded();
+            return objection;
         } catch (Exception | Error failure) { // A command that breaks the check might halt every replica in apply.
             return Optional.of(failures.ofCheck(failure));
         }

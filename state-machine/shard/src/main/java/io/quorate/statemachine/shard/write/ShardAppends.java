@@ -118,6 +118,11 @@ public final class ShardAppends {
         return requests;
     }
 
+    /** Says so if the application's check of commands keeps failing. */
+    public Optional<String> failingCheck(long nowNanos) {
+        return validation.flatMap(checks -> checks.failing(nowNanos));
+    }
+
     public LeaseGate lease() {
         return lease;
     }

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.store.apply;
 
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.statemachine.store.health.FailureStreak;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -31,10 +32,27 @@ public final class RequestFailures {
 
     private final ShardId shard;
     private final AtomicLong ofHandlers = new AtomicLong();
+    private final FailureStreak streak;
     private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
 
     public RequestFailures(ShardId shard) {
+        this(shard, "code");
+    }
+
+    /** @param call names the application's method in a report of {@link #failing} */
+    public RequestFailures(ShardId shard, String call) {
+        this.streak = new FailureStreak("the application's " + call, FailureStreak.OF_CALLS);
         this.shard = shard;
+    }
+
+    /** Notes that a query was answered, or that a command has passed its check. */
+    public void succeeded() {
+        streak.succeeded();
+    }
+
+    /** Says so if the queries or the checks keep failing in a way that the application did not intend. */
+    public Optional<String> failing(long nowNanos) {
+        return streak.problem(nowNanos);
     }
 
     /** Returns the rejection of a command for what its check has thrown. */
@@ -114,6 +132,7 @@ public final class RequestFailures {
 
     private void report(String call, Throwable failure) {
         if (!(failure instanceof IllegalArgumentException)) {
+            streak.failed(System.nanoTime());
             logRarely(call, failure);
         }
     }

@@ -80,7 +80,7 @@ public final class StateReader {
             Supplier<StateStore> store,
             Supplier<StateFacts> facts) {
         this.shard = shard;
-        this.failures = new RequestFailures(shard);
+        this.failures = new RequestFailures(shard, "query");
         this.application = application;
         this.namesKeys = NamedKeys.areNamedBy(application);
         this.inspector = application instanceof Inspectable inspectable
@@ -163,7 +163,13 @@ public final class StateReader {
         failures.inQuery(Executors.callable(() -> NamedKeys.checkQuery(application, owned, query)));
     }
 
+    /** Says so if the queries keep failing. An application that names its requests reports each of them itself. */
+    public Optional<String> failing(long nowNanos) {
+        return inspector.isPresent() ? Optional.empty() : failures.failing(nowNanos);
+    }
+
     private QueryResult answer(Lsn applied, Bytes value) {
+        failures.succeeded();
         return new QueryResult(applied, value, numbering.get().revisionOf(applied));
     }
 

@@ -1,12 +1,12 @@
 package io.quorate.statemachine.store.health;
 
-import io.quorate.topology.ShardId;
 import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.store.replica.ApplyFailedException;
 import io.quorate.statemachine.store.replica.EntryHeldException;
 import io.quorate.statemachine.store.replica.SkippedEntryAppliedException;
 import io.quorate.statemachine.store.replica.outcome.OutcomeDiffersException;
 import io.quorate.topology.Consensus;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReplicaProblem;
 import java.util.Locale;
@@ -86,7 +86,8 @@ public final class ReplicaHealth {
         diverged |= cause instanceof SkippedEntryAppliedException;
         parked = diverged
                 ? cause.getMessage()
-                : "cannot apply the entry at index " + index + ", behind lsn " + applied + ": " + marked(cause.toString());
+                : "cannot apply the entry at index " + index + ", behind lsn " + applied + ": "
+                        + marked(cause.toString());
         if (cause instanceof ApplyFailedException) {
             parked += ". If every replica fails at it and no fix is possible, see 'quorate shards skip --help'";
         }

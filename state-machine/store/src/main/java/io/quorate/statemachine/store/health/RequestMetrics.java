@@ -31,6 +31,9 @@ public final class RequestMetrics implements RequestObserver {
 
     private static final String OTHER_CODES = "other";
 
+    /** The code of a handler's exception. Findings and alerts depend on it, so it always has its own label. */
+    private static final String FAILED = "handler-failed";
+
     private record Key(String request, Source source) {}
 
     private final MetricRegistry registry;
@@ -75,7 +78,7 @@ public final class RequestMetrics implements RequestObserver {
             Series counted = series.computeIfAbsent(new Key(request, source), Series::new);
             counted.calls.inc();
             counted.handlerNanos.add(handlerNanos);
-            refusal.ifPresent(counted::refused);
+            refusal.ifPresentOrElse(counted::refused, counted.streak::succeeded);
         }
     }
 
@@ -88,6 +91,14 @@ public final class RequestMetrics implements RequestObserver {
         }
     }
 
+    /** Describes each request whose handler keeps failing. An ordinary refusal counts neither as a failure nor as a success. */
+    public List<String> failing(long nowNanos) {
+        return series.values().stream()
+                .flatMap(each -> each.streak.problem(nowNanos).stream())
+                .sorted()
+                .toList();
+    }
+
     /** Returns what has been counted since the replica opened. */
     public List<RequestTotals> totals() {
         return series.values().stream().map(Series::totals).toList();
@@ -97,6 +108,7 @@ public final class RequestMetrics implements RequestObserver {
         private final String request;
         private final String kind;
         private final Counter calls;
+        private final FailureStreak streak;
         private final LongAdder handlerNanos = new LongAdder();
         private final BucketTimer latency = new BucketTimer();
         private final Map<String, Counter> refusals = new TreeMap<>();
@@ -104,6 +116,9 @@ public final class RequestMetrics implements RequestObserver {
         Series(Key key) {
             this.request = key.request();
             this.kind = key.source().name().toLowerCase(Locale.ROOT);
+            this.streak = new FailureStreak(
+                    "the " + kind + " " + request,
+                    key.source() == Source.TIMER ? FailureStreak.OF_TIMERS : FailureStreak.OF_CALLS);
             this.calls = registry.counter(name("calls").toString());
             registry.register(name("latency").toString(), latency);
             registry.<Gauge<Double>>register(name("handler.seconds.total").toString(), () -> handlerNanos.sum() / 1e9);
@@ -117,8 +132,13 @@ public final class RequestMetrics implements RequestObserver {
         }
 
         synchronized void refused(String code) {
+            if (code.equals(FAILED)) {
+                streak.failed(System.nanoTime());
+            }
             refusals.computeIfAbsent(
-                            refusals.containsKey(code) || refusals.size() < MAX_CODES ? code : OTHER_CODES,
+                            refusals.containsKey(code) || code.equals(FAILED) || refusals.size() < MAX_CODES
+                                    ? code
+                                    : OTHER_CODES,
                             label -> registry.counter(
                                     name("refusals").with("code", label).toString()))
                     .inc();

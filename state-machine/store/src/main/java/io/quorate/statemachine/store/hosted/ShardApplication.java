@@ -30,6 +30,9 @@ public interface ShardApplication {
     /** Returns the calls of the application's requests that this replica has counted. */
     List<RequestTotals> requestTotals();
 
+    /** Describes each kind of request for which the application keeps throwing exceptions on this replica. */
+    List<String> failingRequests(long nowNanos);
+
     /** Returns true if this build of the application names the keys of its requests. */
     boolean namesKeys();
 
