@@ -20,12 +20,17 @@ class PlantedMessageBugsTest {
 
     private static final String RECOVERY = "afterARecoveryWithUncommittedEntriesEachMessageIsAppliedOnceOrIsListed";
 
+    private static final String FORGETFUL = "whatARecoveryKeepsIsAppliedOnceWhateverTheReceiverForgetsOrRestores";
+
+    private static final String ELECTIONS = "withManyElectionsAndUpgradesEachMessageIsAppliedOnceOrIsListed";
+
     private static final List<String> TEST_CLASSES =
-            List.of("MessageDeliveryTest", "GoingBackTest", "ForkedMessagesTest");
+            List.of("MessageDeliveryTest", "GoingBackTest", "ForkedMessagesTest", "EpochOriginsTest");
 
     enum PlantedBug {
         A_REPEAT_IS_APPLIED(RANDOM, "messages.MessageReceiver", "!marks.isRepeat(message, routingKey)", "true"),
-        THE_HALVES_SHARE_AN_ORIGIN(RANDOM, "messages.MessageQueue", "old.timeline() == timeline", "true"),
+        THE_HALVES_SHARE_AN_ORIGIN(
+                RANDOM, "messages.MessageQueue", "old.timeline() == timeline && old.epoch().equals(epoch)", "true"),
         A_LANE_SKIPS_WHAT_HAS_FAILED(
                 RANDOM,
                 "courier.Lane",
@@ -65,7 +70,7 @@ class PlantedMessageBugsTest {
                 "mark.named().isPresent()",
                 "false"),
         THE_AUDIT_TRUSTS_EVERY_BRANCH(
-                "aKeptMessageThatArrivesUnderBothOriginsIsListedOnce",
+                "restoresAfterARecoveryRepeatAKeptMessageOnlyIfItWasRelabelledAndThenListIt",
                 "messages.RouteAudit",
                 "mark.named().isPresent()",
                 "true"),
@@ -89,6 +94,18 @@ class PlantedMessageBugsTest {
                 "courier.CountRounds",
                 "lane.isSteady(nowMillis)",
                 "true"),
+        AN_UNDECIDED_MESSAGE_IS_NOT_REPORTED(
+                "aRecoveryFromBeforeTheFoldedOriginsReportsWhatItCannotDecide",
+                "courier.UndecidedMessages",
+                "times.getCount() == 0",
+                "true"),
+        TWO_EPOCHS_SHARE_AN_ORIGIN(FORGETFUL, "messages.MessageQueue", "old.epoch().equals(epoch)", "true"),
+        A_FOLDED_MARK_IS_IGNORED(ELECTIONS, "messages.Marks", "reach(folded(origin), position, routingKey)", "false"),
+        A_FOLDED_ORIGIN_IS_TAKEN_FOR_UNDONE(
+                "aQuietReceiverListsNothingAfterItsSenderHasFoldedItsOrigin",
+                "messages.SentPositions",
+                "own.max(byOrigin.getOrDefault(series, Position.NONE))",
+                "own"),
         A_SPLIT_FORGETS_AN_ORIGIN(
                 RANDOM,
                 "messages.MessageQueue",

@@ -148,6 +148,7 @@ final class ForkableRoute {
     /** Gives a shard a new leader, with this state. */
     void serve(ShardId name, ForkableShard state) {
         state.keys = keysOf(name)::owns;
+        state.elect();
         shards.put(name, state);
         links.put(name, new Link(name, state));
     }

@@ -38,6 +38,7 @@ final class ForkableShard implements StateTransaction {
     private long lsn;
     private long timeline;
     private long numbering;
+    private long epoch = 1;
 
     ForkableShard(TableApplication application) {
         this.application = application;
@@ -54,7 +55,20 @@ final class ForkableShard implements StateTransaction {
         copy.lsn = lsn;
         copy.timeline = timeline;
         copy.numbering = numbering;
+        copy.epoch = epoch;
         return copy;
+    }
+
+    /** Begins the next leader's epoch. After a start on an image, that repeats an epoch of the other history. */
+    void elect() {
+        epoch++;
+    }
+
+    /** Returns the state of a leader that is cut off from its followers. This state continues under the leader that they elect. */
+    ForkableShard cutOff() {
+        ForkableShard leader = image();
+        elect();
+        return leader;
     }
 
     /** Returns a copy that continues in a new timeline, as a restore or a promotion does. */
@@ -72,7 +86,8 @@ final class ForkableShard implements StateTransaction {
     private LogEntry next(Bytes command, long nowMillis) {
         undo.clear();
         kept = 0;
-        return new LogEntry(new Lsn(++lsn), 1, nowMillis, LogRecord.sessionless(EntryKind.USER, command));
+        return new LogEntry(
+                new Lsn(++lsn), timeline + epoch, nowMillis, LogRecord.sessionless(EntryKind.USER, command));
     }
 
     AppendOutcome.Committed append(Bytes command, long nowMillis) {

@@ -14,6 +14,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -26,9 +27,9 @@ class ForkedMessagesTest extends PostalRouteFixture {
     void aRecoveryAfterARollingUpgradeDeliversWhatItKeeps() {
         route.shards.get(B).level = VersionSupport.OUTCOMES;
         postAndDeliver(1);
-        route.shards.get(B).level = VersionSupport.SERVICES;
+        route.shards.get(B).level = level();
         route.settle();
-        ForkableShard survivor = route.shards.get(A).image();
+        ForkableShard survivor = route.shards.get(A).cutOff();
         postUncommitted(survivor, "bob", "zoe");
         route.nowMillis++;
         postAndDeliver(2);
@@ -41,7 +42,7 @@ class ForkedMessagesTest extends PostalRouteFixture {
     @Test
     void anIdleLaneFindsAReceiverThatHasGoneBackToBeforeTheRepairOfAFork() {
         postAndDeliver(3);
-        ForkableShard survivor = route.shards.get(A).image();
+        ForkableShard survivor = route.shards.get(A).cutOff();
         postAndDeliver(4);
         postUncommitted(survivor, "ann", "bob");
         goBack(A, survivor);
@@ -57,7 +58,7 @@ class ForkedMessagesTest extends PostalRouteFixture {
     @Test
     void aSenderThatGoesBackToBeforeTheRepairOfAForkStillHasItsMessages() {
         postAndDeliver(3);
-        ForkableShard survivor = route.shards.get(A).image();
+        ForkableShard survivor = route.shards.get(A).cutOff();
         postUncommitted(survivor, "bob", "zoe");
         route.nowMillis++;
         postAndDeliver(4);
@@ -75,7 +76,7 @@ class ForkedMessagesTest extends PostalRouteFixture {
     @Test
     void keptMessagesHideNoUndoneOnesFromAReceiverThatGoesBackDuringTheRepair() {
         postAndDeliver(3);
-        ForkableShard survivor = route.shards.get(A).image();
+        ForkableShard survivor = route.shards.get(A).cutOff();
         postUncommitted(survivor, "bob", "zoe");
         route.nowMillis++;
         postAndDeliver(4);
@@ -84,6 +85,9 @@ class ForkedMessagesTest extends PostalRouteFixture {
         ForkableShard receiver = route.shards.get(B).image();
         while (route.shards.get(B).ledger().losses().isEmpty()) {
             stepAlone(A);
+            if (level() >= VersionSupport.SAFE_DEFAULTS) {
+                stepAlone(B);
+            }
         }
         goBack(B, receiver);
         route.settle();
@@ -93,10 +97,10 @@ class ForkedMessagesTest extends PostalRouteFixture {
     }
 
     @Test
-    void aKeptMessageThatArrivesUnderBothOriginsIsListedOnce() {
+    void restoresAfterARecoveryRepeatAKeptMessageOnlyIfItWasRelabelledAndThenListIt() {
         postAndDeliver(3);
         ForkableShard receiver = route.shards.get(B).image();
-        ForkableShard survivor = route.shards.get(A).image();
+        ForkableShard survivor = route.shards.get(A).cutOff();
         postUncommitted(survivor, "bob", "zoe");
         route.nowMillis++;
         postAndDeliver(4);
@@ -107,14 +111,80 @@ class ForkedMessagesTest extends PostalRouteFixture {
         goBack(A, survivor);
         route.settle();
 
-        assertThat(received()).hasSize(3 + 2);
-        assertThat(listed()).containsExactly(survivor.notes.getLast());
+        boolean relabelled = level() < VersionSupport.SAFE_DEFAULTS;
+        assertThat(received()).hasSize(relabelled ? 3 + 2 : 3 + 1);
+        assertThat(listed()).isEqualTo(relabelled ? Set.of(survivor.notes.getLast()) : Set.of());
+    }
+
+    /** Below level 14, only the receiver's journal can tell the two histories apart. */
+    private void checkDeliveredOrReported(ForkableShard survivor) {
+        if (level() < VersionSupport.SAFE_DEFAULTS) {
+            assertThat(route.reported)
+                    .filteredOn(text -> text.contains(UNDECIDED + " 1 message,"))
+                    .hasSize(1);
+        } else {
+            assertThat(received()).contains(survivor.notes.getLast());
+            assertThat(route.reported).noneMatch(text -> text.contains(UNDECIDED));
+        }
+        assertThat(received()).doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aKeptMessageOfAPeriodThatTheReceiverHasForgottenIsNotLostSilently(boolean withLaterOne) {
+        postAndDeliver(3);
+        ForkableShard survivor = route.shards.get(A).cutOff();
+        postUncommitted(survivor, "bob", "zoe");
+        ForkableShard kept = survivor.image();
+        route.nowMillis++;
+        postAndDeliver(4);
+        route.nowMillis += Duration.ofHours(25).toMillis();
+        route.settle();
+        if (withLaterOne) {
+            postUncommitted(survivor, "eve", "zoe");
+        }
+        goBack(A, survivor);
+        route.settle();
+
+        checkDeliveredOrReported(kept);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aKeptMessageForAReceiverThatWasBeingUpgradedIsNotLostSilently(boolean countsLater) {
+        route.shards.get(B).level = VersionSupport.OUTCOMES;
+        postAndDeliver(1);
+        ForkableShard survivor = route.shards.get(A).cutOff();
+        postUncommitted(survivor, "bob", "zoe");
+        route.nowMillis++;
+        postAndDeliver(2);
+        route.shards.get(B).level = level();
+        route.settle();
+        postAndDeliver(countsLater ? 1 : 0);
+        goBack(A, survivor);
+        route.settle();
+
+        checkDeliveredOrReported(survivor);
+    }
+
+    @Test
+    void aNewLeaderRepeatsMessagesThatTheReceiverHasForgottenWithoutAReport() {
+        post("ann", "zoe");
+        ForkableShard unsettled = route.shards.get(A).image();
+        route.settle();
+        route.nowMillis += Duration.ofHours(25).toMillis();
+        route.settle();
+        route.serve(A, unsettled);
+        route.settle();
+
+        assertThat(route.reported).isEmpty();
+        checkExact("after the election");
     }
 
     @Test
     void aRecoveryAfterDaysStillFindsTheReceiversJournal() {
         postAndDeliver(3);
-        ForkableShard survivor = route.shards.get(A).image();
+        ForkableShard survivor = route.shards.get(A).cutOff();
         postUncommitted(survivor, "ann", "zoe");
         route.nowMillis++;
         IntStream.range(0, 2).forEach(i -> post("bob", "zoe"));
@@ -130,19 +200,12 @@ class ForkedMessagesTest extends PostalRouteFixture {
         checkExact("after the recovery");
     }
 
-    /** Posts to a copy of a shard, as to a leader whose entries are never committed. */
-    private void postUncommitted(ForkableShard survivor, String from, String to) {
-        String text = from + " to " + to + " " + (100_000 + posted++);
-        survivor.append(SCHEMA.encode(new Post(from, to, text)), ++route.nowMillis);
-        survivor.notes.add(text);
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theUncommittedMessagesThatARecoveryKeepsAreNotTakenForRepeats(boolean splitFirst) {
         postAndDeliver(3);
         post("ann", "zoe");
-        ForkableShard survivor = route.shards.get(A).image();
+        ForkableShard survivor = route.shards.get(A).cutOff();
         postUncommitted(survivor, "ann", "zoe");
         postUncommitted(survivor, "ann", "zoe");
         route.nowMillis++;
@@ -161,7 +224,7 @@ class ForkedMessagesTest extends PostalRouteFixture {
     @Test
     void undoneMessagesAreListedAlthoughAnUncommittedOneIsYounger() {
         postAndDeliver(3);
-        ForkableShard survivor = route.shards.get(A).image();
+        ForkableShard survivor = route.shards.get(A).cutOff();
         postAndDeliver(10);
         postUncommitted(survivor, "ann", "bob");
         goBack(A, survivor);
@@ -174,7 +237,7 @@ class ForkedMessagesTest extends PostalRouteFixture {
     @Test
     void aLongQueueOfAppliedMessagesIsNotAppliedAgainAfterItsSenderGoesBack() {
         IntStream.range(0, 2500).forEach(i -> post("ann", "zoe"));
-        ForkableShard survivor = route.shards.get(A).image();
+        ForkableShard survivor = route.shards.get(A).cutOff();
         postUncommitted(survivor, "ann", "zoe");
         route.nowMillis++;
         postAndDeliver(1);
@@ -188,7 +251,7 @@ class ForkedMessagesTest extends PostalRouteFixture {
     @Test
     void anUncommittedMessageIsDeliveredAlthoughManyUndoneOnesAreOlder() {
         postAndDeliver(1);
-        ForkableShard survivor = route.shards.get(A).image();
+        ForkableShard survivor = route.shards.get(A).cutOff();
         postAndDeliver(1100);
         postUncommitted(survivor, "ann", "zoe");
         route.nowMillis++;
@@ -206,7 +269,7 @@ class ForkedMessagesTest extends PostalRouteFixture {
     /** Takes the owner of "ann" to a survivor that lacks some committed entries, and has others in their place. */
     private void recoverWithUncommittedEntries(SplittableRandom random) {
         ForkableShard lost = route.ownerOf("ann");
-        ForkableShard survivor = lost.image();
+        ForkableShard survivor = lost.cutOff();
         for (int i = random.nextInt(1, 20); i > 0; i--) {
             route.nowMillis++;
             if (random.nextInt(3) == 0) {
@@ -242,7 +305,7 @@ class ForkedMessagesTest extends PostalRouteFixture {
         long first = Long.getLong("quorate.seed", 0);
         for (long seed = first; seed < first + Long.getLong("quorate.seeds", 12); seed++) {
             posted = 0;
-            route = new ForkableRoute(SCHEMA);
+            route = newRoute();
             SplittableRandom random = new SplittableRandom(seed);
             postAndDeliver(random.nextInt(4));
             ForkableShard oldSender = route.shards.get(A).image();
@@ -282,13 +345,14 @@ class ForkedMessagesTest extends PostalRouteFixture {
         long first = Long.getLong("quorate.seed", 0);
         for (long seed = first; seed < first + Long.getLong("quorate.seeds", 12); seed++) {
             posted = 0;
-            route = new ForkableRoute(SCHEMA);
+            route = newRoute();
             SplittableRandom random = new SplittableRandom(seed);
             Map<ShardId, List<ForkableShard>> pasts = new HashMap<>();
             IntStream.range(0, 300).forEach(i -> act(random, pasts));
             recoverWithUncommittedEntries(random);
             route.settle();
             checkExact("seed " + seed);
+            assertThat(route.reported).as("seed " + seed).noneMatch(text -> text.contains(UNDECIDED));
         }
     }
 }

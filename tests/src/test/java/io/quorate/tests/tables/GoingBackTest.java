@@ -35,7 +35,7 @@ class GoingBackTest extends PostalRouteFixture {
         long first = Long.getLong("quorate.seed", 0);
         for (long seed = first; seed < first + Long.getLong("quorate.seeds", 12); seed++) {
             posted = 0;
-            route = new ForkableRoute(SCHEMA);
+            route = newRoute();
             SplittableRandom random = new SplittableRandom(seed);
             Map<ShardId, List<ForkableShard>> pasts = new HashMap<>();
             for (int i = 0; i < 1500; i++) {
@@ -100,7 +100,7 @@ class GoingBackTest extends PostalRouteFixture {
     }
 
     private void checkAnOldImageAndThenAnOldReceiver(int shared) {
-        route = new ForkableRoute(SCHEMA);
+        route = newRoute();
         postAndDeliver(shared);
         ForkableShard sender = route.shards.get(A).image();
         postAndDeliver(10);
@@ -120,7 +120,7 @@ class GoingBackTest extends PostalRouteFixture {
         post("ann", "zoe");
         ForkableShard backup = route.shards.get(A).image();
         route.settle();
-        route.shards.get(B).level = VersionSupport.SERVICES;
+        route.shards.get(B).level = level();
         route.settle();
         postAndDeliver(2);
         goBack(A, backup);
@@ -191,6 +191,8 @@ class GoingBackTest extends PostalRouteFixture {
                         ? List.of("changed")
                         : text.equals(old.get(1)) ? List.of(text, "added") : List.of(text);
         ForkableShard replayed = new ForkableShard(new TableApplication(schema(edited)));
+        replayed.level = level();
+        replayed.elect();
         route.shards
                 .get(A)
                 .commands
@@ -266,7 +268,7 @@ class GoingBackTest extends PostalRouteFixture {
         for (ShardId name : List.of(A, B)) {
             post("ann", "zoe");
             post("zoe", "ann");
-            route.shards.get(name).level = VersionSupport.SERVICES;
+            route.shards.get(name).level = level();
             route.settle();
             checkExact("after the upgrade of " + name);
         }

@@ -14,20 +14,26 @@ import io.quorate.tables.wire.Messages.ReadLost;
 import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.VersionSupport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A route whose shards send letters, with the checks that each is applied once or is listed. */
 abstract class PostalRouteFixture {
     static final List<String> PEOPLE = List.of("ann", "bob", "eve", "ida", "max", "pia", "uma", "zoe");
+
+    static final String UNDECIDED = "cannot tell whether it has applied";
 
     record Key(String to, long number) {}
 
@@ -57,8 +63,26 @@ abstract class PostalRouteFixture {
                 .build();
     }
 
-    ForkableRoute route = new ForkableRoute(SCHEMA);
+    ForkableRoute route = newRoute();
     int posted;
+
+    /** Returns the feature level at which the shards begin. */
+    int level() {
+        return VersionSupport.SERVICES;
+    }
+
+    ForkableRoute newRoute() {
+        ForkableRoute created = new ForkableRoute(SCHEMA);
+        created.shards.values().forEach(shard -> shard.level = level());
+        return created;
+    }
+
+    /** Posts to a copy of a shard, as to a leader whose entries are never committed. */
+    void postUncommitted(ForkableShard survivor, String from, String to) {
+        String text = from + " to " + to + " " + (100_000 + posted++);
+        survivor.append(SCHEMA.encode(new Post(from, to, text)), ++route.nowMillis);
+        survivor.notes.add(text);
+    }
 
     void post(String from, String to) {
         String text = from + " to " + to + " " + (100_000 + posted++);
@@ -100,15 +124,23 @@ abstract class PostalRouteFixture {
                 .values()
                 .forEach(shard -> shard.ledger()
                         .losses()
-                        .forEach(loss -> RawPage.CODEC
-                                .decode(shard.query(new ReadLost(loss.id(), Optional.empty()).encode()))
-                                .rows()
+                        .forEach(loss -> Stream.iterate(
+                                        lostPage(shard, loss.id(), Optional.empty()),
+                                        Objects::nonNull,
+                                        page -> page.next()
+                                                .map(after -> lostPage(shard, loss.id(), Optional.of(after)))
+                                                .orElse(null))
+                                .flatMap(page -> page.rows().stream())
                                 .forEach(row -> texts.add(((Arrive) SCHEMA.decode(Message.CODEC
                                                         .decode(row.row())
                                                         .request())
                                                 .orElseThrow())
                                         .text()))));
         return texts;
+    }
+
+    private static RawPage lostPage(ForkableShard shard, UUID loss, Optional<Bytes> after) {
+        return RawPage.CODEC.decode(shard.query(new ReadLost(loss, after).encode()));
     }
 
     void checkExact(String what) {

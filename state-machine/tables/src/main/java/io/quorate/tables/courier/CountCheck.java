@@ -5,6 +5,7 @@ import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.messages.Imbalance;
 import io.quorate.tables.messages.Marks;
 import io.quorate.tables.messages.MessageLedger;
+import io.quorate.tables.messages.Origins;
 import io.quorate.tables.messages.RouteAudit;
 import io.quorate.tables.wire.Counts.Channel;
 import io.quorate.tables.wire.Counts.Loss;
@@ -93,8 +94,7 @@ record CountCheck(ShardId self, Network network) {
         return network.query(receiver, MessageLedger.query())
                 .thenCompose(answer -> introduced(receiver, MessageLedger.decode(answer.value())))
                 .exceptionallyCompose(failure -> uncounted(receiver, failure))
-                .thenCompose(peer -> peer.map(ledger -> ForkCheck.run(
-                                this,
+                .thenCompose(peer -> peer.map(ledger -> checkForks(
                                 own,
                                 new ForkCheck.Receiver(receiver, ledger.log().orElseThrow(), keys),
                                 ledger.marks(),
@@ -118,10 +118,16 @@ record CountCheck(ShardId self, Network network) {
                     Peer behind = new Peer(peer.get().log().orElseThrow(), receiver.value(), 0);
                     List<OriginMarks> marks = peer.get().marks().stream()
                             .filter(of -> own.sent().stream()
-                                    .anyMatch(sent -> sent.origin().equals(of.origin())))
+                                    .anyMatch(sent -> Origins.inOneSeries(sent.origin(), of.origin())))
                             .toList();
                     return rewind(behind, keys, marks, 0).thenApply(done -> compared);
                 });
+    }
+
+    private CompletableFuture<Void> checkForks(
+            MessageLedger own, ForkCheck.Receiver receiver, List<OriginMarks> marks, boolean first) {
+        return ForkCheck.run(this, own, receiver, marks, first)
+                .thenCompose(_ -> first ? UndecidedMessages.report(this, own, receiver, marks) : DONE);
     }
 
     /** A leader of release 0.8 refuses the query as malformed, but so does a shard of another application. */
@@ -148,12 +154,13 @@ record CountCheck(ShardId self, Network network) {
      */
     CompletableFuture<Boolean> audit(MessageLedger own, Map<ShardId, MessageLedger> route) {
         List<Imbalance.Undone> found = RouteAudit.undoneAt(self, own, route);
-        return each(
-                        found,
-                        it -> commit(
-                                self,
-                                new Disown(it.origin(), it.after(), it.upTo(), it.sender(), it.receiver(), it.count())))
-                .thenApply(done -> !found.isEmpty());
+        // The origins of a series join one loss, and must do so in the order of the ledger.
+        CompletableFuture<?> recorded = DONE;
+        for (Imbalance.Undone it : found) {
+            Disown command = new Disown(it.origin(), it.after(), it.upTo(), it.sender(), it.receiver(), it.count());
+            recorded = recorded.thenCompose(_ -> commit(self, command));
+        }
+        return recorded.thenApply(done -> !found.isEmpty());
     }
 
     /**

@@ -2,6 +2,7 @@ package io.quorate.tables.courier;
 
 import io.quorate.tables.messages.ForkedMessages;
 import io.quorate.tables.messages.MessageLedger;
+import io.quorate.tables.messages.Origins;
 import io.quorate.tables.wire.Counts.Mark;
 import io.quorate.tables.wire.Counts.OriginMarks;
 import io.quorate.tables.wire.Counts.Position;
@@ -27,9 +28,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Looks for {@link ForkedMessages} of one origin. If the receiver's last message is neither confirmed nor pending, the sender has gone back,
- * and the check compares the receiver's journal with the queue. What only the queue has gets another origin, and what only the journal has
- * is named as undone. Each step may be repeated.
+ * Looks for {@link ForkedMessages} of one origin from below feature level 14; later origins cannot fork. If the receiver's last message is
+ * neither confirmed nor pending, the sender has gone back, and the check compares the receiver's journal with the queue. What only the queue
+ * has gets another origin, and what only the journal has is named as undone. {@link UndecidedMessages} reports the pending messages of a
+ * period that the journal has forgotten. Each step may be repeated.
  *
  * @param seen the receiver's last message at the start of the check
  * @param confirmed the last message that has left the queue for this receiver
@@ -50,8 +52,9 @@ record ForkCheck(CountCheck shard, Receiver receiver, UUID origin, Position seen
     static CompletableFuture<Void> run(
             CountCheck shard, MessageLedger own, Receiver receiver, List<OriginMarks> marks, boolean first) {
         Set<UUID> branches = ForkedMessages.branches(own).keySet();
-        Map<Boolean, List<OriginMarks>> byBranch =
-                marks.stream().collect(Collectors.partitioningBy(of -> branches.contains(of.origin())));
+        Map<Boolean, List<OriginMarks>> byBranch = marks.stream()
+                .filter(of -> !Origins.isByEpoch(of.origin()))
+                .collect(Collectors.partitioningBy(of -> branches.contains(of.origin())));
         Function<OriginMarks, CompletableFuture<?>> check =
                 of -> of(shard, own, receiver, of).run(of, first);
         return CountCheck.each(byBranch.get(false), check).thenCompose(_ -> CountCheck.each(byBranch.get(true), check));
@@ -78,7 +81,7 @@ record ForkCheck(CountCheck shard, Receiver receiver, UUID origin, Position seen
             return DONE;
         }
         // A message that leaves the queue meanwhile is confirmed in the ledger, so that is read second.
-        return isPending(last)
+        return isPending(shard, receiver.keys(), origin, last)
                 .thenCompose(pending -> pending
                         ? DONE
                         : shard.readOwn()
@@ -91,14 +94,15 @@ record ForkCheck(CountCheck shard, Receiver receiver, UUID origin, Position seen
         return position.isAfter(confirmed) && sent.isAfter(confirmed);
     }
 
-    private CompletableFuture<Boolean> isPending(Position position) {
+    /** @param origin may be the id of a series */
+    static CompletableFuture<Boolean> isPending(CountCheck shard, Bytes keys, UUID origin, Position position) {
         Id before = new Id(position.id().revision(), position.id().position() - 1);
-        Cursor next = new Cursor(receiver.keys(), before, 1, 1, Optional.empty());
+        Cursor next = new Cursor(keys, before, 1, 1, Optional.empty());
         return shard.network()
                 .read(new Collect(List.of(next)).encode())
                 .thenApply(answer -> Collected.CODEC.decode(answer.value()).batches().stream()
                         .flatMap(batch -> batch.messages().stream())
-                        .anyMatch(message -> message.origin().equals(origin)
+                        .anyMatch(message -> Origins.includes(origin, message.origin())
                                 && Position.of(message).equals(position)));
     }
 

@@ -72,7 +72,8 @@ final class DeliveredBatch {
 
     private boolean isBeforeSettled(Message message) {
         for (Tally tally : channel.delivered()) {
-            if (tally.origin().equals(message.origin()) && tally.last().isAfter(Position.of(message))) {
+            if (Origins.inOneSeries(tally.origin(), message.origin())
+                    && tally.last().isAfter(Position.of(message))) {
                 return true;
             }
         }

@@ -27,17 +27,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Separates two histories that have used one origin. A recovery keeps a survivor's uncommitted entries, although the lost majority may have
- * committed others in their place and delivered their messages. The receiver's marks then cover messages that it has never had.
+ * Separates two histories that have used one origin from below feature level 14. A recovery keeps a survivor's uncommitted entries, although
+ * the lost majority may have committed others in their place and delivered their messages. The receiver's marks then cover messages that it
+ * has never had. The {@link Origins} of level 14 prevent this.
  */
 public final class ForkedMessages {
     private ForkedMessages() {}
 
-    /** Returns the last message of an origin that some channels have delivered. */
+    /** Returns the last message of an origin's series that some channels have delivered. */
     public static Position lastConfirmed(List<Channel> channels, UUID origin) {
         return channels.stream()
                 .flatMap(channel -> channel.delivered().stream())
-                .filter(tally -> tally.origin().equals(origin))
+                .filter(tally -> Origins.inOneSeries(tally.origin(), origin))
                 .map(Tally::last)
                 .reduce(Position.NONE, Position::max);
     }
@@ -121,6 +122,7 @@ public final class ForkedMessages {
     /** Returns the origins that a sender would give to forked messages, each with its parent. */
     public static Map<UUID, MessageLedger.Sent> branches(MessageLedger sender) {
         return sender.sent().stream()
+                .filter(sent -> !Origins.isByEpoch(sent.origin()))
                 .collect(Collectors.toMap(sent -> branchOf(sent.origin(), sent.last()), sent -> sent, (one, _) -> one));
     }
 

@@ -19,6 +19,8 @@ import java.util.UUID;
  * (6, "rewind", log, origin, keys)
  *                              between the steps of a rewind, the last message that the receiver still has
  * </pre>
+ *
+ * <p>In place of an origin, a key may have the id of a series. That row holds what {@link OriginFolding} has folded.
  */
 public final class LedgerKeys {
     public static final Bytes QUEUE_HEAD =

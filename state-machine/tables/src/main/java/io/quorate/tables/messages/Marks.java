@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Tells from a receiver's marks which messages it has handled. Not thread-safe. */
 public final class Marks {
@@ -37,7 +38,15 @@ public final class Marks {
     }
 
     public boolean reach(UUID origin, Position position, Bytes routingKey) {
-        for (Mark mark : byOrigin.apply(origin)) {
+        return reach(byOrigin.apply(origin), position, routingKey) || reach(folded(origin), position, routingKey);
+    }
+
+    private List<Mark> folded(UUID origin) {
+        return Origins.isByEpoch(origin) ? byOrigin.apply(Origins.seriesOf(origin)) : List.of();
+    }
+
+    private boolean reach(List<Mark> marks, Position position, Bytes routingKey) {
+        for (Mark mark : marks) {
             if (!position.isAfter(mark.position())
                     && decoded.computeIfAbsent(mark.keys(), MessageSender::decodeKeys)
                             .test(routingKey)) {
@@ -57,10 +66,25 @@ public final class Marks {
                 .findFirst();
     }
 
-    /** Returns what the receiver has counted of an origin, while it had these keys. */
-    public Optional<Tally> tally(UUID origin, Bytes keys) {
-        return find(origin, keys)
-                .filter(mark -> mark.sender().isPresent())
-                .map(mark -> new Tally(origin, mark.position(), mark.routingKey(), mark.count()));
+    /** Returns the position up to which the receiver has counted an origin, while it had these keys. */
+    Position lastCounted(UUID origin, Bytes keys) {
+        return Stream.concat(byOrigin.apply(origin).stream(), folded(origin).stream())
+                .filter(mark -> isCounted(mark, keys))
+                .map(Mark::position)
+                .reduce(Position.NONE, Position::max);
+    }
+
+    private static boolean isCounted(Mark mark, Bytes keys) {
+        return mark.keys().equals(keys) && mark.sender().isPresent();
+    }
+
+    /** Adds up what a receiver has counted of some origins of a series, while it had these keys. */
+    static Optional<Tally> tally(List<OriginMarks> all, UUID series, Bytes keys, Predicate<UUID> origins) {
+        return all.stream()
+                .filter(of -> Origins.inOneSeries(of.origin(), series) && origins.test(of.origin()))
+                .flatMap(of -> of.marks().stream()
+                        .filter(mark -> isCounted(mark, keys))
+                        .map(mark -> new Tally(of.origin(), mark.position(), mark.routingKey(), mark.count())))
+                .reduce(SenderChannels::sum);
     }
 }

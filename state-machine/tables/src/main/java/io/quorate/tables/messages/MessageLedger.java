@@ -23,7 +23,7 @@ import java.util.function.BiFunction;
 
 /**
  * What one shard has counted of its messages, as a sender and as a receiver. It grows with the route's shards, splits and timelines, and not
- * with the messages.
+ * with the messages or the elections.
  *
  * @param inUse true if the shard has ever sent or received a message
  * @param counted false if it has, but only below feature level 13
@@ -72,10 +72,7 @@ public record MessageLedger(
 
     /** Returns {@link Position#NONE} for an origin that the shard does not know. */
     public Position lastSent(UUID origin) {
-        return sent.stream()
-                .filter(last -> last.origin().equals(origin))
-                .map(Sent::last)
-                .reduce(Position.NONE, Position::max);
+        return new SentPositions(sent).last(origin);
     }
 
     public static List<Channel> channels(StateView view) {

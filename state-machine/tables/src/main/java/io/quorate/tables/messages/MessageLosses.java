@@ -7,6 +7,7 @@ import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.Counts.Loss;
 import io.quorate.tables.wire.Counts.LossKind;
 import io.quorate.tables.wire.Counts.Position;
+import io.quorate.tables.wire.Counts.Range;
 import io.quorate.tables.wire.Counts.Search;
 import io.quorate.tables.wire.Counts.Tally;
 import io.quorate.tables.wire.Messages.AdvanceLoss;
@@ -66,6 +67,11 @@ final class MessageLosses {
 
     /** Records undone messages. Later steps list them. */
     static void undone(Disown found, LogEntry entry, StateTransaction transaction) {
+        Optional<Loss> open = unlistedOfSeries(found, transaction);
+        if (open.isPresent()) {
+            store(transaction, joined(open.get(), found));
+            return;
+        }
         long forgottenMillis = MessageJournal.APPLIED.head(transaction).forgottenMillis();
         boolean allKept =
                 forgottenMillis == 0 || forgottenMillis < found.after().sentMillis();
@@ -81,8 +87,42 @@ final class MessageLosses {
                         transaction.wallClockMillis(entry),
                         found.after().sentMillis(),
                         found.upTo().sentMillis(),
-                        Optional.of(new Search(found.origin(), found.after(), found.upTo(), 0)),
+                        Optional.of(new Search(found.origin(), found.after(), found.upTo(), 0, List.of())),
                         false));
+    }
+
+    /** A sender that goes back over several epochs causes one loss, and not one for each origin. */
+    private static Optional<Loss> unlistedOfSeries(Disown found, StateTransaction transaction) {
+        if (!MessageQueue.hasEpochOrigins(transaction) || !Origins.isByEpoch(found.origin())) {
+            return Optional.empty();
+        }
+        return MessageLedger.of(transaction).losses().stream()
+                .filter(loss -> loss.search()
+                        .filter(search -> search.nextRow() == 0 && Origins.inOneSeries(search.origin(), found.origin()))
+                        .isPresent())
+                .findFirst();
+    }
+
+    /** The origins come oldest first. So if the journal has all messages of the loss, which a count of 0 says, it has these too. */
+    private static Loss joined(Loss loss, Disown found) {
+        return new Loss(
+                loss.id(),
+                loss.kind(),
+                loss.sender(),
+                loss.receiver(),
+                loss.count() == 0 ? 0 : loss.count() + found.count(),
+                0,
+                loss.foundMillis(),
+                loss.fromMillis(),
+                Math.max(loss.toMillis(), found.upTo().sentMillis()),
+                loss.search().map(search -> search.plus(new Range(found.origin(), found.after(), found.upTo()))),
+                false);
+    }
+
+    private static boolean contains(Range range, Message message) {
+        return Origins.includes(range.origin(), message.origin())
+                && Position.of(message).isAfter(range.after())
+                && !Position.of(message).isAfter(range.upTo());
     }
 
     /** Records at a sender the messages that it has delivered, but has not sent. They join an earlier loss until that is reported. */
@@ -132,18 +172,17 @@ final class MessageLosses {
 
     private static Optional<Loss> list(Loss loss, StateTransaction transaction) {
         Search search = loss.search().orElseThrow();
+        List<Range> ranges = search.ranges();
         MessageJournal.Step step = MessageJournal.APPLIED.read(transaction, search.nextRow());
         List<Message> found = step.rows().stream()
                 .flatMap(stored -> stored.row().messages().stream())
-                .filter(message -> message.origin().equals(search.origin())
-                        && Position.of(message).isAfter(search.after())
-                        && !Position.of(message).isAfter(search.upTo())
+                .filter(message -> ranges.stream().anyMatch(range -> contains(range, message))
                         && transaction.owns(RoutingKeys.ofRequest(message.request())))
                 .toList();
         found.forEach(message -> list(transaction, loss.id(), message));
         long listed = loss.listed() + found.size();
         long count = Math.max(loss.count(), listed);
-        Optional<Search> rest = step.next().map(row -> new Search(search.origin(), search.after(), search.upTo(), row));
+        Optional<Search> rest = step.next().map(search::from);
         // A half finds none if the messages were for the other half's keys.
         return count == 0 && rest.isEmpty()
                 ? discard(loss, transaction)

@@ -22,8 +22,9 @@ import java.util.stream.Stream;
 
 /**
  * What a receiver remembers in order to recognize a repeat, while it applies one batch. A mark says that all messages of an origin for some
- * keys were handled, up to an id. So the marks grow with the shards and their splits, and not with the messages or the keys. Both halves
- * of a split keep all marks. A mark names its keys, because a changed route may bring older messages for other keys.
+ * keys were handled, up to an id. So the marks grow with the shards and their splits, and not with the messages, the keys or, thanks to
+ * {@link OriginFolding}, the elections. Both halves of a split keep all marks. A mark names its keys, because a changed route may bring older
+ * messages for other keys.
  */
 final class MessageMarks {
     private final LogEntry entry;
@@ -77,7 +78,11 @@ final class MessageMarks {
                     transaction,
                     new MessageJournal.Row(sender, batch.keys(), transaction.wallClockMillis(entry), handled));
         });
-        for (Tally more : SenderChannels.plus(List.of(), handled)) {
+        List<UUID> begun = new ArrayList<>();
+        for (Tally more : SenderChannels.byOrigin(handled)) {
+            if (of(more.origin()).isEmpty() && Origins.isByEpoch(more.origin())) {
+                begun.add(more.origin());
+            }
             noteUncounted(batch, more);
             Optional<Mark> old = marks.find(more.origin(), batch.keys());
             Optional<Peer> sender = batch.sender().or(() -> old.flatMap(Mark::sender));
@@ -92,6 +97,9 @@ final class MessageMarks {
                     sender.isPresent() ? more.routingKey() : Bytes.EMPTY,
                     Optional.empty()));
             put(more.origin(), now);
+        }
+        if (MessageQueue.hasEpochOrigins(transaction)) {
+            begun.forEach(origin -> OriginFolding.foldMarks(origin, transaction));
         }
     }
 

@@ -30,7 +30,8 @@ import java.util.function.Predicate;
  * all of them, and the receivers drop the repeats.
  *
  * <p>Invariant: the ids of one origin rise, and only one history adds to them. So a shard takes a new origin in each timeline: after a split,
- * a promotion, a restore or a recovery. {@link ForkedMessages} restores the invariant for the uncommitted entries that a recovery keeps.
+ * a promotion, a restore or a recovery. From feature level 14 it also takes one in each leader's epoch, as {@link Origins} explains. Below
+ * that level, {@link ForkedMessages} restores the invariant for the uncommitted entries that a recovery keeps.
  *
  * <p>A row has the origin, the time and the request. From feature level 13, the name of the request that has sent it comes first.
  */
@@ -51,6 +52,10 @@ final class MessageQueue {
         return transaction.featureLevel() >= VersionSupport.SERVICES;
     }
 
+    static boolean hasEpochOrigins(StateTransaction transaction) {
+        return transaction.featureLevel() >= VersionSupport.SAFE_DEFAULTS;
+    }
+
     /** Notes the last pending message of each origin, once, because those from before feature level 13 are not counted yet. */
     static void beginCounting(StateTransaction transaction) {
         if (transaction.get(LedgerKeys.LOG).isEmpty()) {
@@ -67,8 +72,11 @@ final class MessageQueue {
     /** Notes that an origin has sent its messages at least up to one. */
     static void noteLast(StateTransaction transaction, UUID origin, Position last) {
         Bytes key = LedgerKeys.of(LedgerKeys.ORIGINS, origin);
-        Position known = transaction.get(key).map(Position.CODEC::decode).orElse(Position.NONE);
-        transaction.put(key, Position.CODEC.encode(known.max(last)));
+        Optional<Position> known = transaction.get(key).map(Position.CODEC::decode);
+        transaction.put(key, Position.CODEC.encode(known.orElse(Position.NONE).max(last)));
+        if (known.isEmpty() && hasEpochOrigins(transaction) && Origins.isByEpoch(origin)) {
+            OriginFolding.foldSent(origin, transaction);
+        }
     }
 
     /** Returns the last message that was deleted for a receiver below feature level 13, since the sender has that level. */
@@ -110,15 +118,16 @@ final class MessageQueue {
 
     private static QueueHead current(LogEntry entry, StateTransaction transaction, Optional<QueueHead> stored) {
         long timeline = transaction.timelineOf(entry);
+        Optional<Long> epoch = hasEpochOrigins(transaction) ? Optional.of(entry.epoch()) : Optional.empty();
         if (stored.isEmpty()) {
-            return QueueHead.first(newOrigin(entry, timeline, stored), timeline);
+            return QueueHead.first(newOrigin(entry, transaction, stored), timeline, epoch);
         }
         QueueHead old = stored.get();
-        if (old.timeline() == timeline) {
+        if (old.timeline() == timeline && old.epoch().equals(epoch)) {
             return old;
         }
         old.last().ifPresent(last -> noteLast(transaction, old.origin(), last));
-        return old.in(newOrigin(entry, timeline, stored), timeline);
+        return old.in(newOrigin(entry, transaction, stored), timeline, epoch);
     }
 
     /** Returns the size of the row. */
@@ -153,14 +162,22 @@ final class MessageQueue {
     }
 
     /** No two shards of a route apply the same command, because it names keys that only one of them owns. */
-    private static UUID newOrigin(LogEntry entry, long timeline, Optional<QueueHead> before) {
+    private static UUID newOrigin(LogEntry entry, StateTransaction transaction, Optional<QueueHead> before) {
+        long timeline = transaction.timelineOf(entry);
         TupleWriter seed = new TupleWriter()
                 .integer(timeline)
                 .integer(entry.lsn().value())
                 .integer(entry.timestampMillis())
                 .bytes(entry.payload());
         before.ifPresent(head -> seed.uuid(head.origin()));
-        return idOf(seed);
+        if (!hasEpochOrigins(transaction)) {
+            return idOf(seed);
+        }
+        // An epoch's number may repeat after a start on an old disk image, so the rest of the seed is still needed.
+        UUID hash = idOf(seed.integer(entry.epoch()).integer(transaction.wallClockMillis(entry)));
+        return before.filter(head -> head.timeline() == timeline && head.epoch().isPresent())
+                .map(head -> Origins.next(head.origin(), hash))
+                .orElseGet(() -> Origins.first(hash));
     }
 
     static UUID idOf(TupleWriter seed) {

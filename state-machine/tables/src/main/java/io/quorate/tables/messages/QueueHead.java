@@ -21,6 +21,7 @@ import java.util.UUID;
  * @param overflowing true while a message is refused, instead of waiting, if its handler finds no room
  * @param blocked true if some receiver takes no more messages of some request
  * @param rewinds how often delivered messages have returned to the queue
+ * @param epoch the leader's epoch to which the origin belongs; empty for an origin from below feature level 14
  */
 public record QueueHead(
         UUID origin,
@@ -32,7 +33,8 @@ public record QueueHead(
         List<Load> loads,
         boolean overflowing,
         boolean blocked,
-        long rewinds) {
+        long rewinds,
+        Optional<Long> epoch) {
     private static final TupleCodec<QueueHead> CODEC = Codecs.NEWEST.of(QueueHead.class);
 
     /** Returns empty if the shard has never sent a message. */
@@ -40,15 +42,15 @@ public record QueueHead(
         return view.get(LedgerKeys.QUEUE_HEAD).map(CODEC::decode);
     }
 
-    public static QueueHead first(UUID origin, long timeline) {
-        return new QueueHead(origin, timeline, 0, 0, false, Optional.empty(), List.of(), false, false, 0);
+    public static QueueHead first(UUID origin, long timeline, Optional<Long> epoch) {
+        return new QueueHead(origin, timeline, 0, 0, false, Optional.empty(), List.of(), false, false, 0, epoch);
     }
 
     public Bytes encode() {
         return CODEC.encode(this);
     }
 
-    public QueueHead in(UUID newOrigin, long newTimeline) {
+    public QueueHead in(UUID newOrigin, long newTimeline, Optional<Long> newEpoch) {
         return new QueueHead(
                 newOrigin,
                 newTimeline,
@@ -59,7 +61,8 @@ public record QueueHead(
                 loads,
                 overflowing,
                 blocked,
-                rewinds);
+                rewinds,
+                newEpoch);
     }
 
     public Load total() {
@@ -93,17 +96,29 @@ public record QueueHead(
                 now,
                 overflowing,
                 blocked,
-                rewinds);
+                rewinds,
+                epoch);
     }
 
     /** An overflow lasts until each request is well below its bound, or a loop would stop all messages again after each batch. */
     public QueueHead settled(boolean nowRouted, boolean jammed, boolean nowBlocked) {
         boolean overflows = (overflowing || jammed) && loads.stream().anyMatch(load -> load.reaches(1));
         return new QueueHead(
-                origin, timeline, messages, bytes, routed || nowRouted, last, loads, overflows, nowBlocked, rewinds);
+                origin,
+                timeline,
+                messages,
+                bytes,
+                routed || nowRouted,
+                last,
+                loads,
+                overflows,
+                nowBlocked,
+                rewinds,
+                epoch);
     }
 
     public QueueHead rewound() {
-        return new QueueHead(origin, timeline, messages, bytes, routed, last, loads, overflowing, blocked, rewinds + 1);
+        return new QueueHead(
+                origin, timeline, messages, bytes, routed, last, loads, overflowing, blocked, rewinds + 1, epoch);
     }
 }

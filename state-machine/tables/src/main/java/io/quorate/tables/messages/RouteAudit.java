@@ -22,15 +22,15 @@ import java.util.UUID;
  */
 public final class RouteAudit {
     private final Map<ShardId, MessageLedger> route;
-    private final Map<UUID, Position> lastSent = new HashMap<>();
+    private final SentPositions sentPositions;
     private final Map<UUID, MessageLedger.Sent> parents = new HashMap<>();
 
     private RouteAudit(Map<ShardId, MessageLedger> route) {
         this.route = route;
-        for (MessageLedger ledger : route.values()) {
-            ledger.sent().forEach(sent -> lastSent.merge(sent.origin(), sent.last(), Position::max));
-            parents.putAll(ForkedMessages.branches(ledger));
-        }
+        this.sentPositions = new SentPositions(route.values().stream()
+                .flatMap(ledger -> ledger.sent().stream())
+                .toList());
+        route.values().forEach(ledger -> parents.putAll(ForkedMessages.branches(ledger)));
     }
 
     /** @param route the ledgers of all its shards */
@@ -54,7 +54,7 @@ public final class RouteAudit {
 
     private List<Imbalance.Undone> undoneAt(ShardId receiver, MessageLedger ledger) {
         return ledger.marks().stream()
-                .flatMap(origin -> undone(receiver, origin, lastSent(origin.origin(), ledger)).stream())
+                .flatMap(origin -> undone(receiver, ledger, origin).stream())
                 .toList();
     }
 
@@ -72,14 +72,15 @@ public final class RouteAudit {
     private List<Imbalance> behind(ShardId sender, MessageLedger ledger) {
         List<Imbalance> found = new ArrayList<>();
         for (Channel channel : ledger.channels()) {
-            List<Marks> receivers = statesOf(channel.receiver()).stream()
-                    .map(state -> Marks.of(state.marks()))
-                    .toList();
+            List<MessageLedger> states = statesOf(channel.receiver());
+            List<Marks> receivers =
+                    states.stream().map(state -> Marks.of(state.marks())).toList();
             long count = 0;
             for (Tally tally : channel.delivered()) {
                 if (!receivers.isEmpty() && receivers.stream().noneMatch(marks -> marks.reach(tally))) {
-                    long applied = receivers.stream()
-                            .flatMap(marks -> marks.tally(tally.origin(), channel.keys()).stream())
+                    long applied = states.stream()
+                            .flatMap(state ->
+                                    Marks.tally(state.marks(), tally.origin(), channel.keys(), _ -> true).stream())
                             .mapToLong(Tally::count)
                             .max()
                             .orElse(0);
@@ -103,10 +104,11 @@ public final class RouteAudit {
                         .anyMatch(mark -> mark.named().isPresent()))
                 .map(MessageLedger.Sent::last)
                 .orElse(Position.NONE)
-                .max(lastSent.getOrDefault(origin, Position.NONE));
+                .max(sentPositions.last(origin));
     }
 
-    private Optional<Imbalance.Undone> undone(ShardId receiver, OriginMarks of, Position sent) {
+    private Optional<Imbalance.Undone> undone(ShardId receiver, MessageLedger ledger, OriginMarks of) {
+        Position sent = lastSent(of.origin(), ledger);
         List<Mark> ahead = of.marks().stream()
                 .filter(mark -> mark.sender().isPresent() && mark.lastValid().isAfter(sent))
                 .sorted(Comparator.comparing(Mark::position))
@@ -122,20 +124,25 @@ public final class RouteAudit {
             return Optional.empty();
         }
         long count = ahead.stream()
-                .mapToLong(mark -> Math.max(1, mark.count() - delivered(sender, of.origin(), mark.keys())))
+                .mapToLong(mark -> Math.max(1, mark.count() - delivered(sender, of.origin(), mark, ledger)))
                 .sum();
         Position upTo = ahead.stream().map(Mark::lastValid).reduce(Position.NONE, Position::max);
         return Optional.of(new Imbalance.Undone(sender.shard(), receiver.value(), count, of.origin(), sent, upTo));
     }
 
-    private long delivered(Peer sender, UUID origin, Bytes keys) {
+    /** Returns how many of a mark's messages the sender is known to have delivered. Its tally also counts the series' earlier origins. */
+    private long delivered(Peer sender, UUID origin, Mark mark, MessageLedger receiver) {
+        Bytes keys = mark.keys();
+        long earlier = Marks.tally(
+                        receiver.marks(), origin, keys, other -> Origins.numberOf(other) < Origins.numberOf(origin))
+                .map(Tally::count)
+                .orElse(0L);
         return statesOf(sender).stream()
                 .flatMap(ledger -> ledger.channels().stream())
                 .filter(channel -> channel.keys().equals(keys))
                 .flatMap(channel -> channel.delivered().stream())
-                .filter(tally -> tally.origin().equals(origin))
-                .mapToLong(Tally::count)
-                .max()
-                .orElse(0);
+                .filter(tally -> Origins.includes(origin, tally.origin()))
+                .mapToLong(tally -> tally.count() - earlier)
+                .reduce(0, Math::max);
     }
 }

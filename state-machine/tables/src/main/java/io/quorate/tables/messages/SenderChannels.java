@@ -19,9 +19,11 @@ import io.quorate.wal.log.LogEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
@@ -29,12 +31,19 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A sender's account of what each receiver has confirmed, and the repair of a receiver that has gone back. */
+/**
+ * A sender's account of what each receiver has confirmed, and the repair of a receiver that has gone back. A channel has one tally for each
+ * series of {@link Origins}, because a receiver that has the last message of a series has the earlier ones too.
+ */
 public final class SenderChannels {
     private static final TupleCodec<Tally> TALLY = Codecs.NEWEST.of(Tally.class);
 
-    /** The messages of one origin in the channel with some keys. */
-    private record Flow(UUID origin, Bytes keys) {}
+    /** The messages of one series in the channel with some keys. */
+    private record Flow(UUID series, Bytes keys) {
+        static Flow of(UUID origin, Bytes keys) {
+            return new Flow(Origins.seriesOf(origin), keys);
+        }
+    }
 
     private SenderChannels() {}
 
@@ -46,7 +55,7 @@ public final class SenderChannels {
         return new TupleWriter()
                 .raw(LedgerKeys.REWINDS)
                 .uuid(log)
-                .uuid(flow.origin())
+                .uuid(flow.series())
                 .bytes(flow.keys())
                 .toBytes();
     }
@@ -93,9 +102,15 @@ public final class SenderChannels {
                 new Channel(old.receiver(), old.keys(), old.delivered(), plus(old.forgotten(), row.messages())));
     }
 
-    static List<Tally> plus(List<Tally> tallies, List<Message> messages) {
+    private static List<Tally> plus(List<Tally> tallies, List<Message> messages) {
         Map<UUID, Tally> sums = new LinkedHashMap<>();
-        tallies.forEach(tally -> sums.put(tally.origin(), tally));
+        Stream.concat(tallies.stream(), byOrigin(messages).stream())
+                .forEach(tally -> sums.merge(Origins.seriesOf(tally.origin()), tally, SenderChannels::sum));
+        return List.copyOf(sums.values());
+    }
+
+    static List<Tally> byOrigin(List<Message> messages) {
+        Map<UUID, Tally> sums = new LinkedHashMap<>();
         int first = 0;
         for (int i = 0; i < messages.size(); i++) {
             Message last = messages.get(i);
@@ -111,7 +126,7 @@ public final class SenderChannels {
         return new Tally(last.origin(), Position.of(last), RoutingKeys.ofRequest(last.request()), count);
     }
 
-    private static Tally sum(Tally one, Tally other) {
+    static Tally sum(Tally one, Tally other) {
         Tally later = one.last().isAfter(other.last()) ? one : other;
         return new Tally(later.origin(), later.last(), later.routingKey(), one.count() + other.count());
     }
@@ -130,14 +145,10 @@ public final class SenderChannels {
                 MessageLedger.channels(transaction),
                 Optional.of(command.receiver().log()),
                 command.keys());
-        Map<Flow, Position> kept = new LinkedHashMap<>();
+        Set<Flow> behind = new LinkedHashSet<>();
         channels.forEach(channel -> channel.delivered().stream()
                 .filter(tally -> !marks.reach(tally))
-                .forEach(tally -> kept.put(
-                        new Flow(tally.origin(), channel.keys()),
-                        marks.tally(tally.origin(), channel.keys())
-                                .map(Tally::last)
-                                .orElse(Position.NONE))));
+                .forEach(tally -> behind.add(Flow.of(tally.origin(), channel.keys()))));
         Map<Flow, Message> lastShared = new LinkedHashMap<>();
         List<Message> lacking = new ArrayList<>();
         MessageJournal.Step step = MessageJournal.SENT.read(transaction, command.fromRow());
@@ -146,10 +157,10 @@ public final class SenderChannels {
             if (row.peer().log().equals(command.receiver().log())) {
                 List<Message> left = new ArrayList<>();
                 for (Message message : row.messages()) {
-                    Position position = Position.of(message);
-                    Flow flow = new Flow(message.origin(), row.keys());
-                    boolean lacks = position.isAfter(kept.getOrDefault(flow, position));
-                    if (!lacks && kept.containsKey(flow)) {
+                    Flow flow = Flow.of(message.origin(), row.keys());
+                    boolean lacks = behind.contains(flow)
+                            && Position.of(message).isAfter(marks.lastCounted(message.origin(), row.keys()));
+                    if (!lacks && behind.contains(flow)) {
                         lastShared.merge(flow, message, BinaryOperator.maxBy(Comparator.comparing(Position::of)));
                     }
                     (lacks ? lacking : left).add(message);
@@ -161,20 +172,22 @@ public final class SenderChannels {
         }
         MessageQueue.restore(transaction, lacking, step.next().isEmpty());
         UUID log = command.receiver().log();
-        lastShared.forEach((flow, message) -> noteShared(sharedKey(log, flow), message, kept.get(flow), transaction));
+        lastShared.forEach((flow, message) -> noteShared(log, flow, message, marks, transaction));
         if (step.next().isEmpty()) {
             channels.forEach(channel -> lower(channel, command, marks, entry, transaction));
-            kept.keySet().forEach(flow -> transaction.delete(sharedKey(log, flow)));
+            behind.forEach(flow -> transaction.delete(sharedKey(log, flow)));
         }
         return step.next();
     }
 
     /** The halves of a receiver may rewind their parent's channel at the same time, so a step never lowers what another has found. */
-    private static void noteShared(Bytes key, Message message, Position mark, StateTransaction transaction) {
+    private static void noteShared(UUID log, Flow flow, Message message, Marks marks, StateTransaction transaction) {
+        Bytes key = sharedKey(log, flow);
         boolean known = transaction
                 .get(key)
-                .map(row -> TALLY.decode(row).last())
-                .filter(last -> last.isAfter(Position.of(message)) && !last.isAfter(mark))
+                .map(TALLY::decode)
+                .filter(other -> other.last().isAfter(Position.of(message))
+                        && !other.last().isAfter(marks.lastCounted(other.origin(), flow.keys())))
                 .isPresent();
         if (!known) {
             transaction.put(key, TALLY.encode(tallyOf(message, 0)));
@@ -185,7 +198,11 @@ public final class SenderChannels {
     private static void lower(
             Channel channel, Rewind command, Marks marks, LogEntry entry, StateTransaction transaction) {
         Predicate<Tally> lacks = tally -> !marks.reach(tally);
-        Function<Tally, Optional<Tally>> had = tally -> marks.tally(tally.origin(), channel.keys());
+        SentPositions sent = new SentPositions(MessageLedger.of(transaction).sent());
+        // The receiver may have origins of the series that only another history has.
+        Predicate<UUID> shared = origin -> !Origins.isByEpoch(origin) || sent.knows(origin);
+        Function<Tally, Optional<Tally>> had =
+                tally -> Marks.tally(command.marks(), tally.origin(), channel.keys(), shared);
         channel.forgotten().stream()
                 .filter(lacks)
                 .forEach(tally -> MessageLosses.missing(command, tally, had.apply(tally), entry, transaction));
@@ -206,12 +223,14 @@ public final class SenderChannels {
     /** Returns the last message up to a receiver's mark that this shard has sent. The mark itself may be of another history. */
     private static Optional<Tally> lastShared(Channel channel, Tally mark, StateView view) {
         Optional<Tally> inJournal = view.get(
-                        sharedKey(channel.receiver().log(), new Flow(mark.origin(), channel.keys())))
+                        sharedKey(channel.receiver().log(), Flow.of(mark.origin(), channel.keys())))
                 .map(TALLY::decode);
         return Stream.concat(inJournal.stream(), channel.forgotten().stream())
-                .filter(tally -> tally.origin().equals(mark.origin()))
+                .filter(tally -> Origins.inOneSeries(tally.origin(), mark.origin()))
                 .max(Comparator.comparing(Tally::last))
                 .map(last -> mark.last().isAfter(last.last())
+                                || Origins.isFolded(mark.origin())
+                                        && mark.last().equals(last.last())
                         ? new Tally(last.origin(), last.last(), last.routingKey(), mark.count())
                         : mark);
     }

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** What senders and receivers store and tell each other about their messages, from feature level 13 on. Fields may only be appended. */
 public final class Counts {
@@ -51,7 +52,7 @@ public final class Counts {
      */
     public record Peer(UUID log, String shard, long lsn) {}
 
-    /** A number of messages of one origin for one receiver, with the position and the routing key of the last. */
+    /** A number of messages of one origin or series for one receiver, with the origin, the position and the routing key of the last. */
     public record Tally(UUID origin, Position last, Bytes routingKey, long count) {}
 
     /**
@@ -86,7 +87,7 @@ public final class Counts {
     public record OriginMarks(UUID origin, List<Mark> marks) {}
 
     /**
-     * What a sender knows of one receiver, by origin. Invariant: {@code forgotten <= delivered}, and the messages between them are kept.
+     * What a sender knows of one receiver, by series of origins. Invariant: {@code forgotten <= delivered}, and the messages between them are kept.
      *
      * @param delivered what the receiver has confirmed
      * @param forgotten what cannot be sent again
@@ -95,8 +96,33 @@ public final class Counts {
         public static final TupleCodec<Channel> CODEC = Codecs.NEWEST.of(Channel.class);
     }
 
-    /** The messages of an origin in {@code (after, upTo]}, which a receiver looks for in its journal from a row on. */
-    public record Search(UUID origin, Position after, Position upTo, long nextRow) {}
+    /** The messages of an origin or a series in {@code (after, upTo]}. */
+    public record Range(UUID origin, Position after, Position upTo) {}
+
+    /**
+     * The messages of an origin in {@code (after, upTo]}, which a receiver looks for in its journal from a row on.
+     *
+     * @param more further messages of the origin's series, from feature level 14
+     */
+    public record Search(UUID origin, Position after, Position upTo, long nextRow, List<Range> more) {
+        public List<Range> ranges() {
+            return Stream.concat(Stream.of(new Range(origin, after, upTo)), more.stream())
+                    .toList();
+        }
+
+        public Search plus(Range range) {
+            return new Search(
+                    origin,
+                    after,
+                    upTo,
+                    nextRow,
+                    Stream.concat(more.stream(), Stream.of(range)).toList());
+        }
+
+        public Search from(long row) {
+            return new Search(origin, after, upTo, row, more);
+        }
+    }
 
     /** Why messages are not applied exactly once. */
     public enum LossKind {
