@@ -13,14 +13,24 @@ final class Level12 {
     private Level12() {}
 
     static Application of(Application application) {
+        return at(VersionSupport.OUTCOMES, application);
+    }
+
+    /** Shows the level of release 0.9 instead. */
+    static Application raisedTo13(Application application) {
+        return at(VersionSupport.SERVICES, application);
+    }
+
+    private static Application at(int level, Application application) {
         return (Application) Proxy.newProxyInstance(
                 Application.class.getClassLoader(),
                 new Class<?>[] {Application.class, MessageSender.class},
                 (proxy, method, args) -> {
                     for (int i = 0; args != null && i < args.length; i++) {
                         if (args[i] instanceof StateTransaction transaction) {
-                            args[i] = of(transaction);
-                        } else if (args[i] instanceof MessageSender.Network network) {
+                            args[i] = at(level, transaction);
+                        } else if (args[i] instanceof MessageSender.Network network
+                                && level < VersionSupport.SERVICES) {
                             args[i] = of(network);
                         }
                     }
@@ -28,13 +38,12 @@ final class Level12 {
                 });
     }
 
-    private static Object of(StateTransaction transaction) {
+    private static Object at(int level, StateTransaction transaction) {
         return Proxy.newProxyInstance(
                 Application.class.getClassLoader(),
                 new Class<?>[] {StateTransaction.class},
-                (proxy, method, args) -> method.getName().equals("featureLevel")
-                        ? VersionSupport.OUTCOMES
-                        : invoke(transaction, method, args));
+                (proxy, method, args) ->
+                        method.getName().equals("featureLevel") ? level : invoke(transaction, method, args));
     }
 
     private static Object of(MessageSender.Network network) {

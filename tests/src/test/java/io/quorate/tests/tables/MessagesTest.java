@@ -241,8 +241,9 @@ class MessagesTest {
     }
 
     @Test
-    void theCountsAndTheJournalsKeepTheirBytes() {
-        assertThat(storedAfterSomeMessages(root)).isEqualTo("""
+    void theCountsAndTheJournalsKeepTheirBytesAtLevel13() {
+        try (ShardDriver old = ShardDriver.of(() -> Level12.raisedTo13(new Mail()), 1)) {
+            assertThat(storedAfterSomeMessages(old)).isEqualTo("""
                 14026d6573736167657300 305bb81396e6cfe2296df9189632cccc421b062a99ba0c60001501153527051a01941f297c000515060000050502506f737400150115350000
                 14027265667573616c73000261001509 026e6f207370616d2c20706c6561736500027370616d00
                 14027374616c6c656400 05010102020c6d61696c2d6202040c6d61696c2d610c6d61696c2d6200ff0400ff026d00ff026d00ff020000
@@ -254,6 +255,15 @@ class MessagesTest {
                 15060272656675736564000241727269766500 024172726976650015011516
                 1507026170706c6965640014 053000000000000000000000000000000001026d61696c2d6200150600010102020c6d61696c2d6102040c6d61696c2d610c6d61696c2d6200ff0400ff026d00ff026d00ff02001a01941f297c00050530486445ba029ba51f2ec9157f6f87a9d3051504001a01941f297c00010241727269766500ff026100ff027a6f6500ff027370616d00ff000000
                 """);
+        }
+    }
+
+    @Test
+    void theOriginOfAnEpochKeepsItsBytes() {
+        assertThat(storedAfterSomeMessages(root).lines().findFirst())
+                .contains(
+                        "14026d6573736167657300 30510e146258a58417000001ea752647991b062a99ba0c60001501153527051a01941f297c"
+                                + "000515060000050502506f7374001501153500002626141b062a99ba0c6001");
     }
 
     private static String storedAfterSomeMessages(ShardDriver parent) {
