@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -173,6 +174,61 @@ class MessageRoutesTest {
                 .containsExactly(
                         "{\"Receive\":{\"to\":\"zoe\",\"from\":\"ann\"}}",
                         "{\"Receive\":{\"to\":\"zed\",\"from\":\"ann\"}}");
+    }
+
+    @Test
+    void aShardWithoutALeaderIsRemovedOnlyByForceAndCausesAPossibleLoss(@TempDir Path own) throws IOException {
+        try (LocalCluster three = LocalCluster.daemons(own, _ -> new TableApplication(schema("no")))
+                .init(3)) {
+            Map.of("up", "n1", "down", "n3", "lagging", "n2,n3", "solo", "n3")
+                    .forEach((shard, on) -> three.run("shards create " + shard + " --application gifts --nodes " + on));
+            Path routes = own.resolve("routes.yaml");
+            String route =
+                    "routes: {shop: {ranges: [{to: h, shard: up}, {from: h, to: p, shard: down}, {from: p, shard: lagging}]}}";
+            three.run("topology apply " + Files.writeString(routes, route) + " --yes");
+            three.stop(3);
+            await().until(() -> three.replicas("lagging").stream()
+                    .noneMatch(replica -> replica.status().leads()));
+            String export = "tables export up gifts --timeout 1s --save " + own.resolve("up.jsonl");
+
+            for (String command :
+                    List.of("shards remove down --yes --timeout 1s", "shards remove up --yes --timeout 1s", export)) {
+                assertThat(three.expect(ExitCode.REFUSED, command).err())
+                        .contains("no leader of shard down", "no leader of shard lagging", "--force");
+            }
+            assertThat(three.expect(ExitCode.OK, export + " --force").err()).contains("may not add up");
+
+            // Neither removal ends, because n3 is down. A shard in no route has no messages for others.
+            three.attempt("shards remove solo --yes --timeout 1s");
+            three.attempt("shards remove down --yes --force --timeout 1s");
+            three.start(3);
+            await().untilAsserted(() -> assertThat(three.run("shards list")).doesNotContain("solo", "down"));
+            assertThat(three.attempt("losses list").out())
+                    .contains("shard down was removed without a leader")
+                    .doesNotContain("solo");
+        }
+    }
+
+    @Test
+    void aShardThatHasLostItsRouteKeepsItsMessagesUnlessItIsACopy() throws IOException {
+        declareAsRelease08("lost", "f", "missing");
+        create("f");
+        give("f", "ann", "zoe");
+        Path backup = directory.resolve("backup");
+        give("f", "ann", "bob");
+        awaitGift("f", "bob");
+        await().untilAsserted(() -> assertThat(nodes.run("tables list f")).contains("1 pending"));
+        nodes.attempt("backup create " + backup);
+        nodes.run("backup restore " + backup + " --only f --as copy");
+        apply(ExitCode.OK, "lost: none");
+
+        nodes.run("shards remove copy --yes");
+        assertThat(nodes.expect(ExitCode.REFUSED, "shards remove f --yes").err())
+                .contains("1 from shard f");
+        nodes.run("shards remove f --yes --force");
+        assertThat(nodes.run("losses list"))
+                .contains("1 from shard f to keys without a shard; node", "has saved 1")
+                .doesNotContain("copy");
     }
 
     @Test

@@ -40,7 +40,9 @@ final class ShardsRemoveCommand extends OnCluster implements Runnable {
     @Option(names = "--yes", description = "Do not ask whether all its data may be lost.")
     private boolean confirmed;
 
-    @Option(names = "--force", description = "Remove it even if its archive lacks writes or messages are undelivered.")
+    @Option(
+            names = "--force",
+            description = "Remove it even if its archive lacks writes or messages may be undelivered.")
     private boolean force;
 
     @Override

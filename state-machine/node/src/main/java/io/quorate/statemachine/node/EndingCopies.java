@@ -54,7 +54,7 @@ public record EndingCopies(ClusterCalls calls, ShardId shard) {
     /**
      * Does the same, and completes the archives.
      *
-     * @throws AdminException {@code REFUSED} if the shard has no successor and its archive lacks entries or messages are undelivered, unless the removal is forced
+     * @throws AdminException {@code REFUSED} if the shard has no successor and its archive lacks entries or messages may be undelivered, unless the removal is forced
      */
     List<String> beforeRemoval(boolean force) {
         Optional<ShardDescriptor> descriptor = activeLog();

@@ -260,13 +260,13 @@ public final class TypedAdmin {
      * Completes a shard's standbys and archives, removes it with its data, and waits until it is gone. The warnings say what those and its
      * readers lack, and name its striped files.
      *
-     * @throws AdminException {@code REFUSED} if its archive cannot be completed, or messages from or to it are undelivered; nothing is removed then
+     * @throws AdminException {@code REFUSED} if its archive cannot be completed, or messages from or to it may be undelivered; nothing is removed then
      */
     public AdminReplies.Removed removeShard(ShardId shard) {
         return removeShard(shard, false);
     }
 
-    /** @param force whether to remove it even if its archive lacks writes or messages are undelivered */
+    /** @param force whether to remove it even if its archive lacks writes or messages may be undelivered */
     public AdminReplies.Removed removeShard(ShardId shard, boolean force) {
         List<String> warnings = new EndingCopies(calls, shard).beforeRemoval(force);
         try {

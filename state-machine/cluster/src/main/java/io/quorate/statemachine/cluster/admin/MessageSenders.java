@@ -16,6 +16,8 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
 import io.quorate.topology.route.SendingRoutes;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.LogLife;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -106,13 +108,51 @@ public final class MessageSenders {
         }
     }
 
+    /**
+     * What a shard tells of its messages.
+     *
+     * @param sender empty if no replica tells
+     * @param fromLeader false if the replica that tells may lack the latest messages
+     * @param denied true if the caller may not read the shard
+     */
+    record Answer(Optional<Sender> sender, boolean fromLeader, boolean denied) {}
+
+    Answer survey(ShardId shard, Route route) {
+        List<Member> members = members(shard);
+        try {
+            Sender sender = ask(members, PendingOps.COUNT, new PendingOps.Count(shard, Optional.of(route)));
+            return new Answer(
+                    Optional.of(sender),
+                    members.stream().anyMatch(member -> member.status().leads()),
+                    false);
+        } catch (AdminException e) {
+            return new Answer(Optional.empty(), false, e.kind() == AdminError.PERMISSION_DENIED);
+        }
+    }
+
+    /** Returns true for a copy that was restored beside its original, and has taken no shard's place. */
+    boolean isIndependentCopy(ShardId shard) {
+        return members(shard).stream()
+                .flatMap(member -> member.status().history().map(LogHistory::decode).stream())
+                .anyMatch(history -> history.lives().stream().anyMatch(LogLife::besides));
+    }
+
+    private record Member(Peer peer, ReplicaStatus status) {}
+
+    private List<Member> members(ShardId shard) {
+        return shards.get(shard).peers().stream()
+                .filter(peer -> peer.role().holdsData())
+                .flatMap(peer -> calls.replicaOn(shard, peer).map(status -> new Member(peer, status)).stream())
+                .toList();
+    }
+
     /** Asks the leader or, because a shard is often removed for lack of one, the member that has applied the most. */
     <Q extends ShardRequest, R> R ask(AdminOperation<Q, R> operation, Q request) {
-        record Member(Peer peer, ReplicaStatus status) {}
-        Member best = shards.get(request.shard()).peers().stream()
-                .filter(peer -> peer.role().holdsData())
-                .flatMap(
-                        peer -> calls.replicaOn(request.shard(), peer).map(status -> new Member(peer, status)).stream())
+        return ask(members(request.shard()), operation, request);
+    }
+
+    private <Q extends ShardRequest, R> R ask(List<Member> members, AdminOperation<Q, R> operation, Q request) {
+        Member best = members.stream()
                 .max(Comparator.comparingLong((Member it) -> it.status().appliedLsn())
                         .thenComparing(it -> it.status().leads()))
                 .orElseThrow(() ->

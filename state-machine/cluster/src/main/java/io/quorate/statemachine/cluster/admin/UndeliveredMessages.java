@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Lets the messages from and to some shards arrive before those are exported or removed, and names the ones that do not. Blocking. */
 public final class UndeliveredMessages {
@@ -38,8 +39,18 @@ public final class UndeliveredMessages {
     /** A message may cause others. After this many generations, the remaining ones are taken for those of running clients. */
     private static final int MAX_ROUNDS = 4;
 
-    /** @param silent the senders that did not tell */
-    private record Survey(List<Flow> flows, List<ShardId> silent, boolean inUse, boolean stuck) {
+    /**
+     * @param silent the senders whose leaders did not tell
+     * @param denied the senders that the caller may not read
+     */
+    private record Survey(List<Flow> flows, List<ShardId> silent, List<ShardId> denied, boolean stuck) {
+        String obstacles() {
+            Stream<String> undelivered =
+                    flows.isEmpty() ? Stream.empty() : Stream.of("messages are undelivered: " + describe());
+            return Stream.concat(undelivered, silent.stream().map(UndeliveredMessages::silence))
+                    .collect(Collectors.joining("; "));
+        }
+
         String describe() {
             return flows.stream().map(Flow::describe).collect(Collectors.joining(", "));
         }
@@ -76,17 +87,24 @@ public final class UndeliveredMessages {
     /**
      * Waits for the messages that were sent so far, and returns warnings about those that the rows may lack.
      *
-     * @throws AdminException {@code REFUSED} if they stand still, unless the export is forced
+     * @throws AdminException {@code REFUSED} if they stand still, or another shard of the route cannot tell of its own, unless the export
+     *     is forced
      */
     public List<String> beforeExport(boolean force) {
-        Survey left = await(flow -> true, force);
-        if (left.stuck() && !force) {
+        // The export itself fails for an exported shard that does not answer.
+        Predicate<ShardId> others = shard -> !shards.contains(shard);
+        Survey left = force ? survey(_ -> true, others) : await(_ -> true, others, true);
+        if (!force && (left.stuck() || !left.silent().isEmpty())) {
             throw new AdminException(
                     AdminError.REFUSED,
-                    "the rows would not add up, because messages are undelivered: " + left.describe()
+                    "the rows would not add up, because " + left.obstacles()
                             + ". 'quorate status' names the cause; --force exports the rows without them");
         }
-        List<String> warnings = new ArrayList<>(silence(left));
+        List<String> warnings = new ArrayList<>();
+        left.silent().forEach(shard -> warnings.add("the rows may not add up, because " + silence(shard)));
+        left.denied()
+                .forEach(shard -> warnings.add("the rows may not add up, because you may not read shard " + shard
+                        + ", which may have undelivered messages"));
         if (!left.flows().isEmpty()) {
             warnings.add("the rows may not add up, because messages are under way: " + left.describe());
         }
@@ -94,45 +112,78 @@ public final class UndeliveredMessages {
     }
 
     /**
-     * Waits for the messages between the shards and others that stay. A forced removal saves the remaining ones, and records them as
-     * possible losses, which the warnings repeat.
+     * Waits for the messages between the shards and others that stay. A forced removal saves the remaining ones. It records them as
+     * possible losses, and likewise each shard that cannot tell of its own. The warnings repeat those records.
      *
-     * @throws AdminException {@code REFUSED} if some remain, unless the removal is forced
+     * @throws AdminException {@code REFUSED} if some remain or a shard cannot tell, unless the removal is forced
      */
     public List<String> beforeRemoval(boolean force) {
-        Survey left = await(
-                flow -> flow.receiver()
-                        .map(receiver -> involved.containsKey(receiver) && !receiver.equals(flow.sender()))
-                        .orElse(true),
-                false);
-        if (!left.flows().isEmpty() && !force) {
+        Survey left = await(this::isBetweenShards, shard -> peerOf(shard).isPresent(), !force);
+        List<Flow> stranded = routeless.stream().flatMap(this::stranded).toList();
+        List<Flow> flows =
+                Stream.concat(left.flows().stream(), stranded.stream()).toList();
+        List<ShardId> silent =
+                Stream.concat(left.silent().stream(), left.denied().stream()).toList();
+        Survey all = new Survey(flows, silent, List.of(), left.stuck());
+        if (!force && !(flows.isEmpty() && silent.isEmpty())) {
             throw new AdminException(
                     AdminError.REFUSED,
-                    "nothing is removed, because messages are undelivered: " + left.describe()
-                            + ". Stop the writers and let them arrive, or force the removal (--force) to save them and record a possible loss");
+                    "nothing is removed, because " + all.obstacles() + ". "
+                            + (left.silent().isEmpty() ? "" : "Start the members that are down. ")
+                            + (stranded.isEmpty() ? "Stop the writers" : "Declare the shard's route")
+                            + " and let the messages arrive, or force the removal (--force) to save those that can be read"
+                            + " and record a possible loss");
         }
-        List<String> warnings = new ArrayList<>(left.inUse() ? silence(left) : List.of());
-        left.flows().forEach(flow -> warnings.add(recordLoss(flow)));
-        // This is usually a restored copy, whose original has delivered them.
-        routeless.forEach(shard -> senders.count(shard, Optional.of(involved.get(shard))).stream()
-                .filter(sender -> !sender.sentToItself())
-                .flatMap(sender -> sender.flows().stream())
-                .forEach(flow -> warnings.add(
-                        "shard " + shard + " is in no route, and has not delivered " + flow.count() + " messages")));
+        List<String> warnings = new ArrayList<>();
+        flows.forEach(flow -> warnings.add(recordLoss(flow)));
+        silent.forEach(shard -> warnings.add(recordSilence(shard)));
         return warnings;
     }
 
-    private static List<String> silence(Survey survey) {
-        return survey.silent().stream()
-                .map(shard -> "shard " + shard + " does not say whether it has undelivered messages")
-                .toList();
+    private boolean isBetweenShards(Flow flow) {
+        return flow.receiver()
+                .map(receiver -> involved.containsKey(receiver) && !receiver.equals(flow.sender()))
+                .orElse(true);
+    }
+
+    /** Returns another shard that may exchange messages with this one. */
+    private Optional<ShardId> peerOf(ShardId shard) {
+        return involved.get(shard).shards().stream()
+                .filter(other -> !other.equals(shard) && involved.containsKey(other))
+                .findFirst();
+    }
+
+    /** Returns the messages of a shard that has had a route and has none now. A copy's original delivers those of the copy. */
+    private Stream<Flow> stranded(ShardId shard) {
+        return senders.count(shard, Optional.of(involved.get(shard))).stream()
+                .filter(sender -> !sender.sentToItself())
+                .flatMap(sender -> sender.flows().stream())
+                .filter(_ -> !senders.isIndependentCopy(shard))
+                .map(flow -> new Flow(shard, Optional.empty(), flow.count(), flow.first(), flow.last()));
+    }
+
+    private static String silence(ShardId shard) {
+        return "no leader of shard " + shard + " says whether it has undelivered messages";
+    }
+
+    private String recordSilence(ShardId silent) {
+        boolean senderGoes = shards.contains(silent);
+        String message = senderGoes
+                ? "shard " + silent
+                        + " was removed without a leader that answers, and any messages that it had not delivered are lost"
+                : "the receivers " + shards + " were removed while shard " + silent + " had no leader that answers."
+                        + " It keeps any messages for them until a shard takes their keys";
+        ShardId stays = senderGoes ? peerOf(silent).orElseThrow() : silent;
+        return record(silent, "silent " + shards, stays, message);
     }
 
     private String recordLoss(Flow flow) {
+        // The stand-in route of a shard without one sends all keys to that shard.
+        Optional<ShardId> receiver = routeless.contains(flow.sender()) ? Optional.of(flow.sender()) : flow.receiver();
         String listing;
         try {
             PendingOps.Saved saved = senders.ask(
-                    PendingOps.SAVE, new PendingOps.Save(flow.sender(), involved.get(flow.sender()), flow.receiver()));
+                    PendingOps.SAVE, new PendingOps.Save(flow.sender(), involved.get(flow.sender()), receiver));
             listing = "node " + saved.node() + " has saved " + saved.count() + " in " + saved.path();
         } catch (AdminException e) {
             listing = "they could not be saved: " + e.getMessage();
@@ -144,10 +195,13 @@ public final class UndeliveredMessages {
                         ? ". The receiver may have applied the first ones"
                         : ". The sender keeps them until a shard takes their keys");
         ShardId stays = senderGoes ? flow.receiver().orElse(flow.sender()) : flow.sender();
+        return record(flow.sender(), flow.receiver() + " " + senderGoes + " " + flow.count(), stays, message);
+    }
+
+    /** @param subject tells this loss from others of the sender, so that a repeated removal records it only once */
+    private String record(ShardId sender, String subject, ShardId stays, String message) {
         UUID id = UUID.nameUUIDFromBytes(
-                (senders.find(flow.sender()).orElseThrow().groupId() + " " + flow.receiver() + " " + senderGoes + " "
-                                + flow.count())
-                        .getBytes(StandardCharsets.UTF_8));
+                (senders.find(sender).orElseThrow().groupId() + " " + subject).getBytes(StandardCharsets.UTF_8));
         calls.onMetadata(
                 LossOps.RECORD,
                 new PossibleLoss(
@@ -160,21 +214,28 @@ public final class UndeliveredMessages {
         return message;
     }
 
-    /** Returns what is left once the messages stand still, or their senders have kept sending. */
-    private Survey await(Predicate<Flow> matters, boolean atOnce) {
+    /**
+     * Returns what is left once the messages stand still, or their senders have kept sending.
+     *
+     * @param mustTell the shards whose silence matters
+     * @param awaitsLeaders whether to give those shards the time for an election
+     */
+    private Survey await(Predicate<Flow> matters, Predicate<ShardId> mustTell, boolean awaitsLeaders) {
         long standstillNanos =
                 Math.min(MAX_STANDSTILL.toNanos(), calls.timeout().toNanos());
-        Survey now = survey(matters);
-        for (int round = 0; round < MAX_ROUNDS && !atOnce && !now.flows().isEmpty(); round++) {
+        Predicate<Survey> lacksLeader =
+                survey -> awaitsLeaders && !survey.silent().isEmpty();
+        Survey now = survey(matters, mustTell);
+        for (int round = 0; round < MAX_ROUNDS && (!now.flows().isEmpty() || lacksLeader.test(now)); round++) {
             List<Flow> awaited = now.flows();
             long movedNanos = System.nanoTime();
-            while (!oldest(awaited, now).isEmpty()) {
+            while (!oldest(awaited, now).isEmpty() || lacksLeader.test(now)) {
                 if (System.nanoTime() - movedNanos > standstillNanos) {
-                    return new Survey(now.flows(), now.silent(), true, true);
+                    return new Survey(now.flows(), now.silent(), now.denied(), true);
                 }
                 Attempts.rest(POLL_PAUSE, "the messages");
                 List<Bytes> earlier = oldest(awaited, now);
-                now = survey(matters);
+                now = survey(matters, mustTell);
                 movedNanos = oldest(awaited, now).equals(earlier) ? movedNanos : System.nanoTime();
             }
         }
@@ -192,18 +253,22 @@ public final class UndeliveredMessages {
                 .toList();
     }
 
-    private Survey survey(Predicate<Flow> matters) {
-        List<Flow> flows = new ArrayList<>();
-        List<ShardId> silent = new ArrayList<>();
-        boolean inUse = false;
-        for (Map.Entry<ShardId, Route> shard : involved.entrySet()) {
-            Optional<Sender> sender = senders.count(shard.getKey(), Optional.of(shard.getValue()));
-            sender.ifPresentOrElse(it -> flows.addAll(it.flows()), () -> silent.add(shard.getKey()));
-            inUse |= sender.filter(Sender::inUse).isPresent();
-        }
-        flows.removeIf(flow -> !matters.test(flow)
-                || !shards.contains(flow.sender())
-                        && flow.receiver().filter(shards::contains).isEmpty());
-        return new Survey(flows, silent, inUse, false);
+    private Survey survey(Predicate<Flow> matters, Predicate<ShardId> mustTell) {
+        Map<ShardId, MessageSenders.Answer> answers = new TreeMap<>();
+        involved.forEach((shard, route) -> answers.put(shard, senders.survey(shard, route)));
+        List<Sender> told =
+                answers.values().stream().flatMap(it -> it.sender().stream()).toList();
+        List<Flow> flows = told.stream()
+                .flatMap(sender -> sender.flows().stream())
+                .filter(matters)
+                .filter(flow -> shards.contains(flow.sender())
+                        || flow.receiver().filter(shards::contains).isPresent())
+                .toList();
+        // The shards of a route run one application, so any of them tells whether that uses messages.
+        boolean mayBeInUse = told.isEmpty() || told.stream().anyMatch(Sender::inUse);
+        Map<Boolean, List<ShardId>> byDenial = answers.keySet().stream()
+                .filter(shard -> mayBeInUse && !answers.get(shard).fromLeader() && mustTell.test(shard))
+                .collect(Collectors.partitioningBy(shard -> answers.get(shard).denied()));
+        return new Survey(flows, byDenial.get(false), byDenial.get(true), false);
     }
 }
