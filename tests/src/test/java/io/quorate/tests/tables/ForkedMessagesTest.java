@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A recovery keeps uncommitted messages, although the lost majority has delivered others in their place. */
@@ -150,17 +151,17 @@ class ForkedMessagesTest extends PostalRouteFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aKeptMessageForAReceiverThatWasBeingUpgradedIsNotLostSilently(boolean countsLater) {
+    @CsvSource({"false, 0", "true, 0", "true, 1"})
+    void aKeptMessageForAReceiverThatWasBeingUpgradedIsNotLostSilently(boolean upgraded, int later) {
         route.shards.get(B).level = VersionSupport.OUTCOMES;
         postAndDeliver(1);
         ForkableShard survivor = route.shards.get(A).cutOff();
         postUncommitted(survivor, "bob", "zoe");
         route.nowMillis++;
         postAndDeliver(2);
-        route.shards.get(B).level = level();
+        route.shards.get(B).level = upgraded ? level() : VersionSupport.OUTCOMES;
         route.settle();
-        postAndDeliver(countsLater ? 1 : 0);
+        postAndDeliver(later);
         goBack(A, survivor);
         route.settle();
 

@@ -29,6 +29,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -45,6 +46,9 @@ record CountCheck(ShardId self, Network network) {
 
     private static final long SLACK_BYTES = 1 << 20;
     private static final long MAX_BYTES = 1L << 30;
+    /** Stands for the log of a receiver below feature level 13, to which no channel leads. */
+    private static final UUID NO_LOG = new UUID(0, 0);
+
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     /**
@@ -92,15 +96,11 @@ record CountCheck(ShardId self, Network network) {
      */
     CompletableFuture<Compared> compare(MessageLedger own, ShardId receiver, Bytes keys, boolean first) {
         return network.query(receiver, MessageLedger.query())
-                .thenCompose(answer -> introduced(receiver, MessageLedger.decode(answer.value())))
+                .thenApply(answer -> MessageLedger.decode(answer.value()))
+                .thenCompose(ledger -> introduced(receiver, ledger)
+                        .thenCompose(peer -> checkForks(own, receiver, keys, peer.orElse(ledger), first)
+                                .thenApply(_ -> peer)))
                 .exceptionallyCompose(failure -> uncounted(receiver, failure))
-                .thenCompose(peer -> peer.map(ledger -> checkForks(
-                                own,
-                                new ForkCheck.Receiver(receiver, ledger.log().orElseThrow(), keys),
-                                ledger.marks(),
-                                first))
-                        .orElse(DONE)
-                        .thenApply(_ -> peer))
                 .thenCompose(peer -> {
                     List<Channel> channels =
                             MessageLedger.channelsTo(own.channels(), peer.flatMap(MessageLedger::log), keys);
@@ -125,7 +125,9 @@ record CountCheck(ShardId self, Network network) {
     }
 
     private CompletableFuture<Void> checkForks(
-            MessageLedger own, ForkCheck.Receiver receiver, List<OriginMarks> marks, boolean first) {
+            MessageLedger own, ShardId name, Bytes keys, MessageLedger peer, boolean first) {
+        ForkCheck.Receiver receiver = new ForkCheck.Receiver(name, peer.log().orElse(NO_LOG), keys);
+        List<OriginMarks> marks = peer.marks();
         return ForkCheck.run(this, own, receiver, marks, first)
                 .thenCompose(_ -> first ? UndecidedMessages.report(this, own, receiver, marks) : DONE);
     }
