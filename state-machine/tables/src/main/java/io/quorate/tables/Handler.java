@@ -129,6 +129,11 @@ final class Handler<Q, R> {
         return declaration.merge().orElseThrow().apply(first, second);
     }
 
+    /** Returns true if the request and its result have the same fields in another version's handler. */
+    boolean hasShapesOf(Handler<?, ?> other) {
+        return encodedShapes.equals(other.encodedShapes);
+    }
+
     Bytes encode(Request<?> request) {
         return encode(request, new TupleWriter());
     }

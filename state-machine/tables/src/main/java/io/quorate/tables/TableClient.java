@@ -12,7 +12,6 @@ import io.quorate.statemachine.route.ShardSet;
 import io.quorate.tables.Delivery.Receiver;
 import io.quorate.tables.Handler.Kind;
 import io.quorate.tables.codec.TupleWriter;
-import io.quorate.tables.wire.FullForm;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Stable;
@@ -141,7 +140,10 @@ public final class TableClient {
         return call.appendAndWait(call.shard().idempotent(key));
     }
 
-    /** Sends a request without waiting. The future fails with the exceptions of {@link #call(Request)}, and completes on the client's thread. */
+    /**
+     * Sends a request without waiting. The future fails with the exceptions of {@link #call(Request)}, and completes on the client's thread.
+     * The commands for one routing key take effect in the order of the calls.
+     */
     public <R> CompletableFuture<R> callAsync(Request<R> request) {
         Call<R> call = prepare(request);
         if (call.handler.kind() == Kind.QUERY_ALL) {
@@ -150,13 +152,13 @@ public final class TableClient {
         ShardClient shard = call.shard();
         return call.handler.kind() == Kind.QUERY
                 ? shard.query(call.query(), consistency, preference).thenApply(call::answer)
-                : call.append(shard);
+                : call.append(shard, false);
     }
 
     /** Sends a command as {@link #call(Request, IdempotencyKey)} does, without waiting. */
     public <R> CompletableFuture<R> callAsync(Request<R> command, IdempotencyKey key) {
         Call<R> call = prepareCommand(command);
-        return call.append(call.shard().idempotent(key));
+        return call.append(call.shard().idempotent(key), true);
     }
 
     /**
@@ -264,10 +266,13 @@ public final class TableClient {
     }
 
     /** One request on its way. */
-    private final class Call<R> {
+    private final class Call<R> implements CheckedCommands.Command {
         final Handler<?, R> handler;
         final Request<R> request;
         final Bytes bytes;
+
+        /** Empty until they are needed. */
+        private List<Bytes> routingKeys = List.of();
 
         Call(Handler<?, R> handler, Request<R> request) {
             this.handler = handler;
@@ -275,43 +280,49 @@ public final class TableClient {
             this.bytes = handler.encode(request);
         }
 
+        @Override
+        public Handler<?, ?> handler() {
+            return handler;
+        }
+
+        @Override
+        public List<Bytes> routingKeys() {
+            if (routingKeys.isEmpty()) {
+                routingKeys = schema.routingKeys(RoutingKeys.ofRequest(bytes), request);
+            }
+            return routingKeys;
+        }
+
+        @Override
+        public Bytes shortForm() {
+            return bytes;
+        }
+
+        @Override
+        public Bytes fullForm(int version) {
+            int common = Math.min(version, schema.version());
+            if (common == 1) {
+                return bytes;
+            }
+            Handler<?, ?> shared = schema.layout(common).handler(request);
+            if (shared.hasShapesOf(schema.layout(1).handler(request))) {
+                return bytes;
+            }
+            Bytes full = shared.encode(request, new TupleWriter().keepingZeros());
+            return full.equals(bytes) || common < schema.version() && dropsFields(shared) ? bytes : full;
+        }
+
         ShardClient shard() {
-            return shards.at(() -> schema.routingKeys(RoutingKeys.ofRequest(bytes), request));
+            ShardClient shard = shards.at(this::routingKeys);
+            return handler.kind().isQuery() ? shard : shard.orderedBy(routingKeys());
         }
 
         R appendAndWait(ShardClient shard) {
-            AppendOutcome first = commands.appendAndWait(handler, shard, bytes);
-            Optional<Bytes> full;
-            try {
-                full = FullForm.mayHelp(first)
-                        ? fullForm(shard.queryAndWait(CheckedCommands.DESCRIBE))
-                        : Optional.empty();
-            } catch (ReadUnavailableException | IllegalArgumentException noCatalog) {
-                full = Optional.empty();
-            }
-            return result(shard, full.map(shard::appendAndWait).orElse(first));
+            return result(shard, commands.appendAndWait(this, shard));
         }
 
-        CompletableFuture<R> append(ShardClient shard) {
-            return commands.append(handler, shard, bytes)
-                    .thenCompose(first -> FullForm.after(
-                            first,
-                            () -> shard.query(
-                                            CheckedCommands.DESCRIBE,
-                                            ReadConsistency.LINEARIZABLE,
-                                            ReadPreference.PRIMARY)
-                                    .thenApply(this::fullForm),
-                            shard::append))
-                    .thenApply(outcome -> result(shard, outcome));
-        }
-
-        /** Writes each field that both this client and the shard know. It is empty if that changes nothing. */
-        private Optional<Bytes> fullForm(QueryResult description) {
-            int version = CheckedCommands.catalogIn(description.value()).version();
-            Handler<?, ?> shared =
-                    schema.layout(Math.min(version, schema.version())).handler(request);
-            return Optional.of(shared.encode(request, new TupleWriter().keepingZeros()))
-                    .filter(full -> !full.equals(bytes) && !dropsFields(shared));
+        CompletableFuture<R> append(ShardClient shard, boolean keyed) {
+            return commands.append(this, shard, keyed).thenApply(outcome -> result(shard, outcome));
         }
 
         /** The codec of an older version leaves out later fields, and another command must not go in this one's place. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.host.QueryResult;
 import io.quorate.tables.Refusal;
 import io.quorate.tables.Request;
 import io.quorate.tables.Schema;
@@ -15,14 +16,21 @@ import io.quorate.tables.TableClient;
 import io.quorate.tables.calls.JsonCall;
 import io.quorate.tables.calls.TableService;
 import io.quorate.tests.kit.ShardDriver;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.IdempotencyKey;
+import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.WriteConcern;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -180,6 +188,53 @@ class SavedRowsTest {
         long first = current.call(new Save("a", PLAIN), key);
         assertThat(current.call(new Show("a"))).isEqualTo(PLAIN);
         assertThat(current.call(new Save("a", PLAIN), key)).isEqualTo(first);
+    }
+
+    @Test
+    void aPipelinedCommandThatClearsAFieldIsNotOvertaken() {
+        current.call(new Save("a", NOTED));
+        Queue<Runnable> answers = new ArrayDeque<>();
+        TableClient pipelined =
+                TableClient.of(SCHEMA, new LateAnswers(shard.route().atAll(List.of(Bytes.utf8("a"))), answers));
+        List<CompletableFuture<Long>> calls = List.of(
+                pipelined.callAsync(new Save("a", PLAIN)),
+                pipelined.callAsync(new Save("a", NOTED)),
+                pipelined.callAsync(new Save("a", PLAIN), new IdempotencyKey("clear")),
+                pipelined.callAsync(new Save("a", NOTED)));
+        while (!answers.isEmpty()) {
+            answers.remove().run();
+        }
+        assertThat(calls.stream().map(CompletableFuture::join).toList()).isSorted();
+        assertThat(current.call(new Show("a"))).isEqualTo(NOTED);
+    }
+
+    /** Applies an append at once, and answers it when the test says so. */
+    private record LateAnswers(ShardClient shard, Queue<Runnable> answers) implements ShardClient {
+        @Override
+        public ShardId id() {
+            return shard.id();
+        }
+
+        @Override
+        public Duration defaultTimeout() {
+            return shard.defaultTimeout();
+        }
+
+        @Override
+        public ShardClient idempotent(IdempotencyKey key) {
+            return new LateAnswers(shard.idempotent(key), answers);
+        }
+
+        @Override
+        public CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout) {
+            return shard.append(command, concern, timeout).thenApplyAsync(outcome -> outcome, answers::add);
+        }
+
+        @Override
+        public CompletableFuture<QueryResult> query(
+                Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
+            return shard.query(query, consistency, preference, timeout);
+        }
     }
 
     @Test

@@ -208,8 +208,8 @@ public final class BatchSequencer {
         if (known.isPresent()) {
             return known.get();
         }
-        Optional<Rejected> foreign = foreignKeys.apply(record);
-        return foreign.isPresent() ? foreign.get() : applyNew(record, epoch, application, placed);
+        Optional<Rejected> objection = foreignKeys.apply(record).or(() -> sessions.outOfOrder(record));
+        return objection.isPresent() ? objection.get() : applyNew(record, epoch, application, placed);
     }
 
     /**

@@ -132,6 +132,21 @@ public final class WriterSessions {
         return Optional.empty();
     }
 
+    /** Rejects an admitted record if one of its predecessors has neither been applied nor been given up by the writer. */
+    Optional<Rejected> outOfOrder(LogRecord record) {
+        if (!record.hasPredecessors() || record.writer() == 0) {
+            return Optional.empty();
+        }
+        WriterSession session = sessions.get(record.writer()).session;
+        for (long predecessor : record.predecessors()) {
+            if (predecessor > session.lowWater() && session.find(predecessor).isEmpty()) {
+                return Optional.of(new Rejected(
+                        RejectReason.QUEUE_FULL, "an earlier append for the same key has not been applied yet"));
+            }
+        }
+        return Optional.empty();
+    }
+
     /**
      * Takes note of a record that was admitted elsewhere. A session that has no place for it here ends, as does one that thinks it
      * knows it: to forget a session is safe, to answer wrongly is not.

@@ -20,7 +20,7 @@ import java.util.UUID;
  *      8    1  version, 1
  *      9    1  kind ({@link EntryKind})
  *     10    2  flags: 1 for a fence, 4 for an idempotency key, their sum, 0, or 2 for a timer; plus 8 for a caller, or 24 if a node has
- *              passed that caller on; other values are refused
+ *              passed that caller on; plus 32 for predecessors; other values are refused
  *     12    4  window: sequence - lowWater, unsigned
  *     16    8  writer, 0 for none
  *     24    8  sequence, from 1 with a writer, 0 without
@@ -28,11 +28,12 @@ import java.util.UUID;
  *     32   16  only with a timer: u64 due time, u64 serial number
  *      .   16  only with an idempotency key: its digest
  *      .    .  only with a caller: u16 length, and its name in UTF-8
+ *      .    .  only with predecessors: u16 count, and for each a u32 by which its sequence is below this one
  *      .    .  payload
  * </pre>
  *
  * <p>Only records of kind {@link EntryKind#USER} have conditions, from feature level 9 on. They and the records of sessions have a caller
- * from level 13 on.
+ * from level 13 on. From level 14 on, a record of kind {@code USER} may name earlier ones of its session that must be applied before it.
  *
  * <p>lowWater: the writer has had the answers to all its sequences up to this one, so replicas may forget them.
  */
@@ -53,6 +54,10 @@ public final class LogRecord {
     /** The largest record that the format allows, in bytes; shards set lower limits. */
     public static final int MAX_BYTES = 64 << 20;
 
+    /** The most {@linkplain #predecessors predecessors} that a record can name. */
+    @Internal
+    public static final int MAX_PREDECESSORS = 0xffff;
+
     private static final int VERSION = 1;
     private static final int CRC_AT = 4;
     private static final int FLAGS_AT = 11;
@@ -62,6 +67,7 @@ public final class LogRecord {
     private static final int CONDITIONS = FENCED | TIMER | KEYED;
     private static final int CALLER = 8;
     private static final int FORWARDED = 16;
+    private static final int PREDECESSORS = 32;
     private static final int TIMER_BYTES = 16;
 
     private final Bytes encoded;
@@ -119,6 +125,41 @@ public final class LogRecord {
         return finish(bytes, kind, writer, sequence, lowWater);
     }
 
+    /**
+     * Encodes a command that is applied only after some earlier ones of its session.
+     *
+     * @param predecessors their sequences, each above {@code lowWater} and below {@code sequence}
+     */
+    @Internal
+    public static LogRecord after(long[] predecessors, WriterId writer, long sequence, long lowWater, Bytes payload) {
+        if (predecessors.length == 0) {
+            return of(EntryKind.USER, writer, sequence, lowWater, payload);
+        }
+        if (predecessors.length > MAX_PREDECESSORS) {
+            throw new IllegalArgumentException(predecessors.length + " predecessors; the limit is " + MAX_PREDECESSORS);
+        }
+        checkNumbers(writer.value(), sequence, sequence - lowWater);
+        int listBytes = predecessorBytes(predecessors.length);
+        byte[] bytes = allocate((long) listBytes + payload.length());
+        bytes[FLAGS_AT] = PREDECESSORS;
+        ByteBuffer list = ByteBuffer.wrap(bytes, HEADER_BYTES, listBytes).putShort((short) predecessors.length);
+        for (long predecessor : predecessors) {
+            if (predecessor <= lowWater || predecessor >= sequence) {
+                throw new IllegalArgumentException(
+                        "predecessor " + predecessor + " is not between " + lowWater + " and " + sequence);
+            }
+            list.putInt((int) (sequence - predecessor));
+        }
+        payload.copyTo(bytes, HEADER_BYTES + listBytes);
+        return finish(bytes, EntryKind.USER, writer, sequence, lowWater);
+    }
+
+    /** Returns the bytes that so many predecessors add to a record. */
+    @Internal
+    public static int predecessorBytes(int count) {
+        return count == 0 ? 0 : Short.BYTES + count * Integer.BYTES;
+    }
+
     private static byte[] allocate(long payloadBytes) {
         if (payloadBytes > MAX_BYTES - HEADER_BYTES) {
             throw new IllegalArgumentException(
@@ -173,11 +214,14 @@ public final class LogRecord {
         int flags = versionKindFlags & 0xffff;
         boolean knownFlags = flags == 0 || areKnown(flags, versionKindFlags >>> 16 & 0xff);
         if (versionKindFlags >>> 24 != VERSION || !knownFlags) {
-            throw new CorruptFormatException("record at byte " + offset + ": version " + (versionKindFlags >>> 24)
-                    + ", flags " + flags + "; this build knows version " + VERSION
-                    + ", with flags 1, 2, 4 or 5 for an application's command, and 8 or 24 more for its caller");
+            throw new CorruptFormatException(
+                    "record at byte " + offset + ": version " + (versionKindFlags >>> 24)
+                            + ", flags " + flags + "; this build knows version " + VERSION
+                            + ", with flags 1, 2, 4 or 5 for an application's command, 8 or 24 more for its caller, and 32 more for predecessors");
         }
-        if (length < callerAt(flags) || (flags & CALLER) != 0 && !hasWholeName(bytes.slice(offset, length), flags)) {
+        if (length < callerAt(flags)
+                || (flags & CALLER) != 0 && !hasWholeName(bytes.slice(offset, length), flags)
+                || (flags & PREDECESSORS) != 0 && !hasWholePredecessors(bytes.slice(offset, length), flags)) {
             throw new CorruptFormatException(
                     "record at byte " + offset + ": length " + length + " is too short for flags " + flags);
         }
@@ -188,7 +232,7 @@ public final class LogRecord {
         if (kind != EntryKind.USER.code()) {
             return flags == CALLER && isOfSession(kind);
         }
-        int rest = flags & ~(FENCED | KEYED);
+        int rest = flags & ~(FENCED | KEYED | PREDECESSORS);
         return flags == TIMER || rest == 0 || rest == CALLER || rest == (CALLER | FORWARDED);
     }
 
@@ -204,8 +248,22 @@ public final class LogRecord {
     }
 
     private static int nameLength(Bytes record, int flags) {
-        int at = callerAt(flags);
+        return unsignedShortAt(record, callerAt(flags));
+    }
+
+    private static int unsignedShortAt(Bytes record, int at) {
         return (record.at(at) & 0xff) << 8 | record.at(at + 1) & 0xff;
+    }
+
+    private static boolean hasWholePredecessors(Bytes record, int flags) {
+        int at = predecessorsAt(record, flags);
+        int count = record.length() - at < Short.BYTES ? 0 : unsignedShortAt(record, at);
+        return count > 0 && predecessorBytes(count) <= record.length() - at;
+    }
+
+    /** Returns the end of the caller's name. */
+    private static int predecessorsAt(Bytes record, int flags) {
+        return callerAt(flags) + ((flags & CALLER) == 0 ? 0 : Short.BYTES + nameLength(record, flags));
     }
 
     private static LogRecord decodeNumbers(Bytes encoded, int offset, EntryKind kind) {
@@ -253,8 +311,38 @@ public final class LogRecord {
     /** What the writer appended; shares the encoded bytes. */
     public Bytes payload() {
         int flags = encoded.at(FLAGS_AT);
-        int at = callerAt(flags) + ((flags & CALLER) == 0 ? 0 : Short.BYTES + nameLength(encoded, flags));
+        int at = predecessorsAt(encoded, flags);
+        at += hasPredecessors() ? predecessorBytes(unsignedShortAt(encoded, at)) : 0;
         return encoded.slice(at, encoded.length() - at);
+    }
+
+    @Internal
+    public boolean hasPredecessors() {
+        return (encoded.at(FLAGS_AT) & PREDECESSORS) != 0;
+    }
+
+    /** Returns the sequences of its session that must have been applied or acknowledged before it is applied. */
+    @Internal
+    public long[] predecessors() {
+        int at = predecessorsAt(encoded, encoded.at(FLAGS_AT));
+        long[] sequences = new long[hasPredecessors() ? unsignedShortAt(encoded, at) : 0];
+        for (int i = 0; i < sequences.length; i++) {
+            sequences[i] = sequence - Integer.toUnsignedLong(encoded.intAt(at + Short.BYTES + i * Integer.BYTES));
+        }
+        return sequences;
+    }
+
+    /** Returns this record as a build without feature level 14 can read it. */
+    @Internal
+    public LogRecord withoutPredecessors() {
+        int flags = encoded.at(FLAGS_AT);
+        return hasPredecessors()
+                ? assemble(
+                        flags & ~PREDECESSORS,
+                        encoded.slice(HEADER_BYTES, predecessorsAt(encoded, flags) - HEADER_BYTES),
+                        Bytes.EMPTY,
+                        payload())
+                : this;
     }
 
     /** Returns the end of the conditions. */
@@ -354,6 +442,13 @@ public final class LogRecord {
         return withName(CALLER, name.get());
     }
 
+    /** Returns this record without the parts that a log of a feature level may not hold yet: its caller and its predecessors. */
+    @Internal
+    public LogRecord forLevel(int featureLevel) {
+        LogRecord unordered = featureLevel >= VersionSupport.SAFE_DEFAULTS ? this : withoutPredecessors();
+        return featureLevel >= VersionSupport.SERVICES ? unordered : unordered.calledBy(Optional.empty());
+    }
+
     /** Returns this command as a node sends it for a caller of its HTTP API. */
     @Internal
     public LogRecord forwardedFor(String name) {
@@ -381,35 +476,37 @@ public final class LogRecord {
     /** Returns this record with another payload. It keeps its place in its session, its conditions and its caller. */
     @Internal
     public LogRecord withPayload(Bytes other) {
-        int at = length() - payload().length();
-        byte[] bytes = allocate((long) at - HEADER_BYTES + other.length());
-        bytes[FLAGS_AT] = encoded.at(FLAGS_AT);
-        encoded.slice(HEADER_BYTES, at - HEADER_BYTES).copyTo(bytes, HEADER_BYTES);
-        other.copyTo(bytes, at);
-        return finish(bytes, kind, new WriterId(writer), sequence, lowWater());
+        return assemble(
+                encoded.at(FLAGS_AT),
+                encoded.slice(HEADER_BYTES, length() - payload().length() - HEADER_BYTES),
+                Bytes.EMPTY,
+                other);
     }
 
     private LogRecord withCaller(int flag, Bytes caller) {
-        int conditions = encoded.at(FLAGS_AT) & CONDITIONS;
-        int at = callerAt(conditions);
-        Bytes payload = payload();
-        byte[] bytes = allocate((long) at - HEADER_BYTES + caller.length() + payload.length());
-        bytes[FLAGS_AT] = (byte) (conditions | flag);
-        encoded.slice(HEADER_BYTES, at - HEADER_BYTES).copyTo(bytes, HEADER_BYTES);
-        caller.copyTo(bytes, at);
-        payload.copyTo(bytes, at + caller.length());
-        return finish(bytes, kind, new WriterId(writer), sequence, lowWater());
+        int kept = encoded.at(FLAGS_AT) & (CONDITIONS | PREDECESSORS);
+        return assemble(kept | flag, encoded.slice(HEADER_BYTES, callerAt(kept) - HEADER_BYTES), caller, afterCaller());
     }
 
     private LogRecord withCondition(int flag, Bytes condition) {
         if (kind != EntryKind.USER) {
             throw new IllegalArgumentException("a record of kind " + kind + " cannot have a condition");
         }
-        Bytes payload = payload();
-        byte[] bytes = allocate(condition.length() + payload.length());
-        bytes[FLAGS_AT] = (byte) flag;
-        condition.copyTo(bytes, HEADER_BYTES);
-        payload.copyTo(bytes, callerAt(flag));
+        return assemble(encoded.at(FLAGS_AT) & PREDECESSORS | flag, condition, Bytes.EMPTY, afterCaller());
+    }
+
+    private Bytes afterCaller() {
+        int at = predecessorsAt(encoded, encoded.at(FLAGS_AT));
+        return encoded.slice(at, length() - at);
+    }
+
+    /** Returns a record with this one's kind and numbers, and these parts after the header. */
+    private LogRecord assemble(int flags, Bytes first, Bytes second, Bytes third) {
+        byte[] bytes = allocate((long) first.length() + second.length() + third.length());
+        bytes[FLAGS_AT] = (byte) flags;
+        first.copyTo(bytes, HEADER_BYTES);
+        second.copyTo(bytes, HEADER_BYTES + first.length());
+        third.copyTo(bytes, HEADER_BYTES + first.length() + second.length());
         return finish(bytes, kind, new WriterId(writer), sequence, lowWater());
     }
 

@@ -81,7 +81,7 @@ class LogRecordTest {
 
     /** A flag makes the first bytes of the payload a condition, which random bytes seldom try. */
     @Property(tries = 200)
-    void decodesAnyFlagsToItselfOrRefusesThem(@ForAll("bytes") Bytes payload, @ForAll @IntRange(max = 32) int flags) {
+    void decodesAnyFlagsToItselfOrRefusesThem(@ForAll("bytes") Bytes payload, @ForAll @IntRange(max = 64) int flags) {
         assertDecodedToItselfOrRefused(LogRecord.sessionless(EntryKind.USER, payload), 11, (byte) flags);
     }
 
@@ -124,6 +124,25 @@ class LogRecordTest {
                         .calledBy(Optional.of("ann"))
                         .caller())
                 .isEmpty();
+    }
+
+    @Test
+    void predecessorsSurviveConditionsAndCallersAndAreLeftOutBelowLevel14() {
+        LogRecord plain = LogRecord.of(EntryKind.USER, new WriterId(5), 9, 2, Bytes.utf8("x"));
+        LogRecord ordered = LogRecord.after(new long[] {8, 3}, new WriterId(5), 9, 2, Bytes.utf8("x"));
+        IdempotencyKey key = new IdempotencyKey("a");
+        LogRecord named = LogRecord.decode(
+                ordered.keyedBy(key).calledBy(Optional.of("ann")).encoded(), 0);
+
+        assertThat(HexFormat.of().formatHex(ordered.encoded().toArray(), 10, ordered.length()))
+                .isEqualTo("0020" + "00000007" + "0000000000000005" + "0000000000000009" + "0002" + "00000001"
+                        + "00000006" + "78");
+        assertThat(named.predecessors()).containsExactly(8, 3);
+        assertThat(named.payload()).isEqualTo(plain.payload());
+        assertThat(named.forLevel(14)).isEqualTo(named);
+        assertThat(named.forLevel(13)).isEqualTo(plain.keyedBy(key).calledBy(Optional.of("ann")));
+        assertThat(named.forLevel(12)).isEqualTo(plain.keyedBy(key));
+        assertRefused(11, 32, "too short for flags 32");
     }
 
     @Test

@@ -1,10 +1,12 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.statemachine.client.core.AppendOrder;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -30,13 +32,24 @@ public final class ClientWorkers {
     /** Returns a view of a {@link #direct} handle whose requests name a caller. A node believes that only of another node. */
     public static ShardClient forwardedFor(ShardClient direct, String caller) {
         DirectShard plain = (DirectShard) direct;
-        return new DirectShard(plain.shard(), plain.conditions().forwardedFor(caller));
+        return new DirectShard(plain.shard(), plain.conditions().forwardedFor(caller), plain.order());
     }
 
     /** Returns a view of a {@link #direct} handle whose appends are rejected if the shard has another consensus group by then. */
     public static ShardClient onlyIn(ShardClient direct, UUID group) {
         DirectShard plain = (DirectShard) direct;
-        return new DirectShard(plain.shard(), plain.conditions().onlyIn(group));
+        return new DirectShard(plain.shard(), plain.conditions().onlyIn(group), plain.order());
+    }
+
+    /** Returns a view of a {@link #direct} handle whose appends have an order. */
+    public static ShardClient inOrder(ShardClient direct, AppendOrder order) {
+        DirectShard plain = (DirectShard) direct;
+        return new DirectShard(plain.shard(), plain.conditions(), order);
+    }
+
+    /** @throws IllegalArgumentException if no request may have this timeout */
+    public static long deadlineAfter(Duration timeout) {
+        return System.nanoTime() + ClientConfig.checkTimeout(timeout).toNanos();
     }
 
     /** Call this before a request whose future is to be handed out. It may wait, and returns the refusal if there is no room. */

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.client.core.AppendConditions;
+import io.quorate.statemachine.client.core.AppendOrder;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
@@ -10,11 +11,13 @@ import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A view of a handle that adds conditions to each append, in the same writer session. */
-record ConditionalShard(ShardHandle shard, ClientLoop loop, AppendConditions conditions) implements ShardClient {
+/** A view of a handle that adds conditions or keys to each append, in the same writer session. */
+record ConditionalShard(ShardHandle shard, ClientLoop loop, AppendConditions conditions, AppendOrder order)
+        implements ShardClient {
     @Override
     public ShardId id() {
         return shard.id();
@@ -27,33 +30,48 @@ record ConditionalShard(ShardHandle shard, ClientLoop loop, AppendConditions con
 
     @Override
     public ShardClient fenced(FencingToken other) {
-        return new ConditionalShard(shard, loop, conditions.with(other));
+        return new ConditionalShard(shard, loop, conditions.with(other), order);
     }
 
     @Override
     public ShardClient idempotent(IdempotencyKey key) {
-        return new ConditionalShard(shard, loop, conditions.with(key));
+        return new ConditionalShard(shard, loop, conditions.with(key), order);
+    }
+
+    @Override
+    public ShardClient orderedBy(Collection<Bytes> keys) {
+        return new ConditionalShard(shard, loop, conditions, AppendOrder.of(keys));
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> append(Bytes command, Duration timeout) {
+        return shard.submit(command, conditions.defaultConcern(), conditions, order, timeout, loop.newFuture());
     }
 
     @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout) {
-        return shard.submit(command, Optional.of(concern), conditions, timeout, loop.newFuture());
+        return shard.submit(command, Optional.of(concern), conditions, order, timeout, loop.newFuture());
     }
 
     @Override
     public AppendOutcome appendAndWait(Bytes command) {
-        return new DirectShard(shard, conditions).appendAndWait(command);
+        return new DirectShard(shard, conditions, order.awaited()).appendAndWait(command);
     }
 
     @Override
     public AppendOutcome appendAndWait(Bytes command, WriteConcern concern, Duration timeout) {
-        return new DirectShard(shard, conditions).appendAndWait(command, concern, timeout);
+        return new DirectShard(shard, conditions, order.awaited()).appendAndWait(command, concern, timeout);
     }
 
     @Override
     public CompletableFuture<QueryResult> query(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
         return shard.query(query, consistency, preference, timeout);
+    }
+
+    @Override
+    public CompletableFuture<QueryResult> query(Bytes query, ReadPreference preference, Duration timeout) {
+        return shard.query(query, preference, timeout);
     }
 
     @Override

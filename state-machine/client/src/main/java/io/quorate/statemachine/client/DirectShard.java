@@ -1,6 +1,7 @@
 package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.client.core.AppendConditions;
+import io.quorate.statemachine.client.core.AppendOrder;
 import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
@@ -11,11 +12,12 @@ import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A view of a handle whose futures complete on the event loop. It serves blocking calls, and Quorate's own code that never blocks. */
-record DirectShard(ShardHandle shard, AppendConditions conditions) implements ShardClient {
+record DirectShard(ShardHandle shard, AppendConditions conditions, AppendOrder order) implements ShardClient {
     @Override
     public ShardId id() {
         return shard.id();
@@ -28,24 +30,28 @@ record DirectShard(ShardHandle shard, AppendConditions conditions) implements Sh
 
     @Override
     public ShardClient fenced(FencingToken token) {
-        return new DirectShard(shard, conditions.with(token));
+        return new DirectShard(shard, conditions.with(token), order);
     }
 
     @Override
     public ShardClient idempotent(IdempotencyKey key) {
-        return new DirectShard(shard, conditions.with(key));
+        return new DirectShard(shard, conditions.with(key), order);
+    }
+
+    @Override
+    public ShardClient orderedBy(Collection<Bytes> keys) {
+        return new DirectShard(shard, conditions, AppendOrder.of(keys));
     }
 
     @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, Duration timeout) {
-        Optional<WriteConcern> concern =
-                conditions.equals(AppendConditions.NONE) ? Optional.empty() : Optional.of(WriteConcern.MAJORITY);
-        return shard.submit(command, concern, conditions, timeout, new CompletableFuture<>());
+        return shard.submit(
+                command, conditions.defaultConcern(), conditions, order, timeout, new CompletableFuture<>());
     }
 
     @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout) {
-        return shard.submit(command, Optional.of(concern), conditions, timeout, new CompletableFuture<>());
+        return shard.submit(command, Optional.of(concern), conditions, order, timeout, new CompletableFuture<>());
     }
 
     @Override

@@ -184,7 +184,10 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
     }
 
     private LogRecord recordOf(Append append) {
-        return readsCallers() ? append.record() : append.record().calledBy(Optional.empty());
+        LogRecord record = welcome.orElseThrow().protocol() >= ClientRequest.Hello.PREDECESSORS
+                ? append.record()
+                : append.record().withoutPredecessors();
+        return readsCallers() ? record : record.calledBy(Optional.empty());
     }
 
     private Bytes bytesOf(Query query) {

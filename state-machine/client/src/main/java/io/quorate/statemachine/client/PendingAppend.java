@@ -2,6 +2,7 @@ package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.AppendConditions;
+import io.quorate.statemachine.client.core.AppendOrder;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
@@ -17,9 +18,10 @@ final class PendingAppend extends Append {
             Bytes command,
             Optional<WriteConcern> concern,
             AppendConditions conditions,
+            AppendOrder order,
             long deadlineNanos,
             CompletableFuture<AppendOutcome> future) {
-        super(EntryKind.USER, command, concern, conditions, deadlineNanos);
+        super(EntryKind.USER, command, concern, conditions, order, deadlineNanos);
         this.future = future;
     }
 

@@ -12,6 +12,7 @@ import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
@@ -25,13 +26,14 @@ import java.util.concurrent.ExecutionException;
  * which that is harmless: they set a value, or are done on a condition only that the first of them ends (a compare-and-set), or carry
  * an {@linkplain #idempotent idempotency key}.
  *
- * <p>Appends of one thread are logged in the order in which it made them, as long as none is refused and sent again; an
- * {@link OrderedWriter} keeps the order then too.
+ * <p>Appends that are committed take effect in the order of their calls, also if the client has to send some of them again. That holds
+ * among the appends that share a {@linkplain #orderedBy key}, and among all that have none, unless their concern is ONE. The shard needs
+ * feature level 14. An append that fails does not stop the later ones, as it does in an {@link OrderedWriter}.
  *
  * <p>A multi-master shard has neither a leader nor sessions. The client uses the first of its seeds that serves the shard, which counts
  * as the {@link ReadPreference#PRIMARY}, and moves to another replica when that one fails. An append that may have reached a replica is
- * never sent again, and ends as {@code Indeterminate} if the answer is lost. A replica that is overloaded by writes to large keys may log
- * appends to other keys before them, as if it had refused them and they had been sent again.
+ * never sent again, and ends as {@code Indeterminate} if the answer is lost. Only appends that share a key keep
+ * their order there: one that was refused ends as {@code Rejected} if a later one may have taken effect meanwhile.
  *
  * <p>A thread of the client completes the futures and runs their callbacks, in the order of the answers. If a callback blocks, further
  * threads complete the later futures, so callbacks must be thread-safe. Blocking methods never wait for a callback, and throw
@@ -66,6 +68,17 @@ public interface ShardClient {
      */
     default ShardClient idempotent(IdempotencyKey key) {
         throw new UnsupportedOperationException(getClass().getName() + " does not support idempotency keys");
+    }
+
+    /**
+     * Returns a handle whose appends keep their order only with those that share one of these keys, so that an append that has to be sent
+     * again delays no other key. {@code KvClient}, {@code TableClient} and the handles of a {@code Router} name their keys by themselves.
+     * Concern ONE counts as MAJORITY while an earlier append for a key is unanswered.
+     *
+     * @param keys at most 65,535
+     */
+    default ShardClient orderedBy(Collection<Bytes> keys) {
+        return this;
     }
 
     /** Appends with the shard's default concern and the client's default timeout. */

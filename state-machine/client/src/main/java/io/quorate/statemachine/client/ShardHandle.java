@@ -2,6 +2,7 @@ package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.AppendConditions;
+import io.quorate.statemachine.client.core.AppendOrder;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.client.core.ReadAnswer;
 import io.quorate.statemachine.client.core.ShardAction;
@@ -21,6 +22,7 @@ import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +47,8 @@ final class ShardHandle implements ShardClient {
     private final ClientLoop loop;
     private final ClientConfig config;
     private final boolean ordered;
-    private final DirectShard direct = new DirectShard(this, AppendConditions.NONE);
+    private final DirectShard direct = new DirectShard(this, AppendConditions.NONE, AppendOrder.NONE);
+    private final DirectShard blocking = new DirectShard(this, AppendConditions.NONE, AppendOrder.KEYLESS.awaited());
     private final Inbox<PendingAppend> appends = new Inbox<>();
     private final Inbox<PendingQuery> queries = new Inbox<>();
 
@@ -109,7 +112,8 @@ final class ShardHandle implements ShardClient {
 
     /** Returns empty if the handle is closed. Unless the client is closed too, all earlier appends have ended then. */
     Optional<CompletableFuture<AppendOutcome>> appendUnlessClosed(Bytes command) {
-        return offer(command, Optional.empty(), AppendConditions.NONE, config.timeout(), loop.newFuture());
+        return offer(
+                command, Optional.empty(), AppendConditions.NONE, AppendOrder.NONE, config.timeout(), loop.newFuture());
     }
 
     @Override
@@ -119,31 +123,42 @@ final class ShardHandle implements ShardClient {
 
     @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, Duration timeout) {
-        return submit(command, Optional.empty(), AppendConditions.NONE, timeout, loop.newFuture());
+        return submit(command, Optional.empty(), AppendConditions.NONE, order(), timeout, loop.newFuture());
     }
 
     @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout) {
-        return submit(command, Optional.of(concern), AppendConditions.NONE, timeout, loop.newFuture());
+        return submit(command, Optional.of(concern), AppendConditions.NONE, order(), timeout, loop.newFuture());
     }
 
     @Override
     public ShardClient fenced(FencingToken token) {
-        return new ConditionalShard(this, loop, AppendConditions.NONE.with(token));
+        return new ConditionalShard(this, loop, AppendConditions.NONE.with(token), order());
     }
 
     @Override
     public ShardClient idempotent(IdempotencyKey key) {
-        return new ConditionalShard(this, loop, AppendConditions.NONE.with(key));
+        return new ConditionalShard(this, loop, AppendConditions.NONE.with(key), order());
+    }
+
+    @Override
+    public ShardClient orderedBy(Collection<Bytes> keys) {
+        return new ConditionalShard(this, loop, AppendConditions.NONE, AppendOrder.of(keys));
+    }
+
+    /** The handle of an ordered writer keeps a stricter order of its own. */
+    private AppendOrder order() {
+        return ordered ? AppendOrder.NONE : AppendOrder.KEYLESS;
     }
 
     CompletableFuture<AppendOutcome> submit(
             Bytes command,
             Optional<WriteConcern> concern,
             AppendConditions conditions,
+            AppendOrder order,
             Duration timeout,
             CompletableFuture<AppendOutcome> future) {
-        return offer(command, concern, conditions, timeout, future)
+        return offer(command, concern, conditions, order, timeout, future)
                 .orElseGet(() -> CompletableFuture.completedFuture(CLOSED));
     }
 
@@ -151,11 +166,12 @@ final class ShardHandle implements ShardClient {
             Bytes command,
             Optional<WriteConcern> concern,
             AppendConditions conditions,
+            AppendOrder order,
             Duration timeout,
             CompletableFuture<AppendOutcome> future) {
         long deadlineNanos =
                 System.nanoTime() + ClientConfig.checkTimeout(timeout).toNanos();
-        PendingAppend append = new PendingAppend(command, concern, conditions, deadlineNanos, future);
+        PendingAppend append = new PendingAppend(command, concern, conditions, order, deadlineNanos, future);
         int bytes = append.length();
         Optional<Rejected> refusal = admit(bytes, future, deadlineNanos);
         if (refusal.isPresent()) {
@@ -212,12 +228,12 @@ final class ShardHandle implements ShardClient {
 
     @Override
     public AppendOutcome appendAndWait(Bytes command) {
-        return direct.appendAndWait(command);
+        return blocking.appendAndWait(command);
     }
 
     @Override
     public AppendOutcome appendAndWait(Bytes command, WriteConcern concern, Duration timeout) {
-        return direct.appendAndWait(command, concern, timeout);
+        return blocking.appendAndWait(command, concern, timeout);
     }
 
     @Override

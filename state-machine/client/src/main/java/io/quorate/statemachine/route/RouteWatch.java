@@ -40,9 +40,9 @@ final class RouteWatch {
     private static final long BETWEEN_REFRESHES_NANOS = 500_000_000;
 
     /** Of requests that wait for another route; what is beyond is answered with the refusal. */
-    private static final int MOST_WAITING = 1 << 12;
+    static final int MOST_WAITING = 1 << 12;
 
-    private static final long MOST_WAITING_BYTES = 16 << 20;
+    static final long MOST_WAITING_BYTES = 16 << 20;
 
     /**
      * A route at some time.
@@ -99,6 +99,11 @@ final class RouteWatch {
                 },
                 REFRESH_SECONDS,
                 TimeUnit.SECONDS);
+    }
+
+    /** Runs a task on the thread on which waiting requests continue. */
+    void resume(Runnable task) {
+        woken.execute(task);
     }
 
     Known known() {

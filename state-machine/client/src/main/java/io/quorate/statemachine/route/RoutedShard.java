@@ -5,6 +5,7 @@ import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.RoutedHandle;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.client.concurrent.Completions;
+import io.quorate.statemachine.client.core.AppendOrder;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.RouteWatch.Known;
 import io.quorate.topology.ShardId;
@@ -42,11 +43,15 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
     /** The refusals of a shard that may be handing its keys over. The request was certainly not logged. */
     static final Set<RejectReason> HANDING_OVER = Set.of(RejectReason.STANDBY, RejectReason.UNKNOWN_SHARD);
 
-    /** @param mayBeRepeat true if it may have been applied before a split divided its keys */
+    /**
+     * @param mayBeRepeat true if it may have been applied before a split divided its keys
+     * @param append its place in the order of its keys; empty for a query
+     */
     private record Request<T>(
             int bytes,
             long deadlineNanos,
             boolean mayBeRepeat,
+            Optional<RouteOrder.Call> append,
             Send<T> send,
             Function<T, Optional<RejectReason>> refusal) {
         interface Send<T> {
@@ -116,10 +121,13 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
     }
 
     private CompletableFuture<AppendOutcome> route(Bytes command, Duration timeout, Request.Send<AppendOutcome> send) {
+        long deadlineNanos = ClientWorkers.deadlineAfter(timeout);
+        RouteOrder.Call call = router.order().add(order(), command.length(), deadlineNanos);
         return begin(new Request<>(
                         command.length(),
-                        System.nanoTime() + timeout.toNanos(),
+                        deadlineNanos,
                         idempotencyKey.isPresent(),
+                        Optional.of(call),
                         (shard, left) ->
                                 send.to(idempotencyKey.map(shard::idempotent).orElse(shard), left),
                         outcome -> outcome instanceof Rejected rejected
@@ -130,7 +138,12 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
                             .orElseThrow(
                                     () -> new IllegalStateException("append failed other than by an outcome", failure));
                     return new Rejected(nowhere.reason(), nowhere.getMessage(), nowhere.owner());
-                });
+                })
+                .whenComplete((outcome, failure) -> call.end(outcome instanceof Rejected));
+    }
+
+    private AppendOrder order() {
+        return blocking ? AppendOrder.of(keys).awaited() : AppendOrder.of(keys);
     }
 
     @Override
@@ -156,6 +169,7 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
                 query.length(),
                 System.nanoTime() + timeout.toNanos(),
                 false,
+                Optional.empty(),
                 (shard, left) -> shard.query(query, consistency, preference, left),
                 answer -> Optional.empty())));
     }
@@ -166,6 +180,7 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
                 query.length(),
                 System.nanoTime() + timeout.toNanos(),
                 false,
+                Optional.empty(),
                 (shard, left) -> shard.query(query, preference, left),
                 answer -> Optional.empty())));
     }
@@ -230,14 +245,10 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
         if (divided && !request.mayBeRepeat()) {
             return CompletableFuture.failedFuture(router.divided(owners));
         }
-        CompletableFuture<T> answer;
-        try {
-            ShardClient shard = ClientWorkers.direct(router.client(), owners.get(0));
-            answer = request.send().to(divided ? shard.fenced(LogRecord.ONLY_AS_REPEAT) : shard, request.left());
-        } catch (IllegalStateException closed) {
-            return CompletableFuture.failedFuture(
-                    new ReadUnavailableException(RejectReason.UNAVAILABLE, closed.getMessage()));
-        }
+        ShardId owner = owners.get(0);
+        CompletableFuture<T> answer = request.append().isPresent()
+                ? request.append().get().send(owner, () -> attempt(request, owner, divided))
+                : attempt(request, owner, divided);
         return answer.handle((value, failure) -> {
                     Optional<RejectReason> refusal = failure == null
                             ? request.refusal().apply(value)
@@ -255,8 +266,20 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
                 .thenCompose(Function.identity());
     }
 
+    private <T> CompletableFuture<T> attempt(Request<T> request, ShardId owner, boolean divided) {
+        try {
+            ShardClient direct = ClientWorkers.direct(router.client(), owner);
+            ShardClient shard = request.append().isPresent() ? ClientWorkers.inOrder(direct, order()) : direct;
+            return request.send().to(divided ? shard.fenced(LogRecord.ONLY_AS_REPEAT) : shard, request.left());
+        } catch (IllegalStateException closed) {
+            return CompletableFuture.failedFuture(
+                    new ReadUnavailableException(RejectReason.UNAVAILABLE, closed.getMessage()));
+        }
+    }
+
     private <T> CompletableFuture<T> sendByAnother(
             Request<T> request, Known refused, CompletableFuture<T> refusal, long untilNanos) {
+        request.append().ifPresent(RouteOrder.Call::refused);
         return router.watch()
                 .another(refused.version(), request.bytes(), untilNanos)
                 .thenCompose(now -> now.version() == refused.version() ? refusal : send(request, now));

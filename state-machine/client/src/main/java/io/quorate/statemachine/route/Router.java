@@ -32,11 +32,13 @@ public final class Router implements ShardSet {
     private final QuorateClient client;
     private final String name;
     private final RouteWatch watch;
+    private final RouteOrder order;
 
     private Router(QuorateClient client, String name) {
         this.client = client;
         this.name = Objects.requireNonNull(name, "name");
         this.watch = new RouteWatch(client, name);
+        this.order = new RouteOrder(watch::resume);
     }
 
     /**
@@ -64,8 +66,8 @@ public final class Router implements ShardSet {
      * The shard of a key, whichever that is at the time of each request. What a shard refuses since it is a standby waits for another route,
      * until its deadline: the shard may be handing its keys over.
      *
-     * <p>What has waited is answered up to a second late where the metadata does not answer. It may be
-     * overtaken by later requests: where the order of two matters, send the second when the first is answered.
+     * <p>What has waited is answered up to a second late where the metadata does not answer. The appends for one key
+     * take effect in the order of their calls to this router, also through a split.
      */
     public ShardClient at(Bytes key) {
         return atAll(List.of(key));
@@ -168,6 +170,10 @@ public final class Router implements ShardSet {
 
     QuorateClient client() {
         return client;
+    }
+
+    RouteOrder order() {
+        return order;
     }
 
     RouteWatch watch() {

@@ -3,6 +3,8 @@ package io.quorate.statemachine.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.core.Append;
+import io.quorate.statemachine.client.core.AppendConditions;
+import io.quorate.statemachine.client.core.AppendOrder;
 import io.quorate.statemachine.client.core.KnownAddresses;
 import io.quorate.statemachine.client.core.ShardAction;
 import io.quorate.statemachine.client.core.ShardCore;
@@ -27,6 +29,7 @@ import io.quorate.wal.log.WriteConcern;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -37,6 +40,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 
 /**
  * A client's core against three nodes in one thread: every message may be lost with its connection, delayed, or applied long after
@@ -81,6 +85,11 @@ final class CoreSimulation {
     private int submitted;
     /** Whether some records are large, and leaders refuse the end of a message or skip what is too large for them. */
     private boolean limited;
+    /** Whether appends have keys, and leaders refuse single ones of a message. */
+    private boolean keyed;
+
+    private final Map<Bytes, List<Bytes>> keys = new LinkedHashMap<>();
+    private UnaryOperator<LogRecord> onTheWire = UnaryOperator.identity();
 
     CoreSimulation(long seed) {
         this(seed, SimulatedCore::new);
@@ -150,6 +159,40 @@ final class CoreSimulation {
                 .isEqualTo(List.copyOf(commands.values()).subList(0, applied.size()));
     }
 
+    /**
+     * Runs with appends of one or two keys, and checks that those that were committed for each key are in the order of their calls.
+     *
+     * @param wire changes each record before a leader gets it
+     */
+    void runExpectingOrder(int steps, UnaryOperator<LogRecord> wire) {
+        keyed = true;
+        onTheWire = wire;
+        run(steps);
+        Map<Bytes, Integer> newest = new HashMap<>();
+        List<Bytes> called = List.copyOf(commands.values());
+        for (Bytes command : log.applied()) {
+            if (outcomes.get(command) instanceof Committed) {
+                int number = called.indexOf(command);
+                keys.get(command)
+                        .forEach(key -> assertThat(newest.merge(key, number, Math::max))
+                                .as("the order of key %s", key.utf8())
+                                .isEqualTo(number));
+            }
+        }
+    }
+
+    private AppendOrder orderOf(Bytes command) {
+        if (!keyed) {
+            return AppendOrder.NONE;
+        }
+        keys.put(
+                command,
+                random.ints(1 + random.nextInt(2), 0, 4)
+                        .mapToObj(key -> Bytes.utf8("k" + key))
+                        .toList());
+        return AppendOrder.of(keys.get(command));
+    }
+
     private Set<Bytes> unansweredWithTimeLeft() {
         Set<Bytes> found = new LinkedHashSet<>();
         commands.forEach((append, command) -> {
@@ -212,7 +255,13 @@ final class CoreSimulation {
             Bytes command = Bytes.utf8("c" + submitted++ + " ".repeat(padding));
             // The first failure stops an ordered writer, so short timeouts are rare there.
             long millis = limited && random.nextInt(100) > 0 ? LONG_MILLIS : timeoutMillis;
-            Append append = new Append(EntryKind.USER, command, WriteConcern.MAJORITY, now + millis * MILLI);
+            Append append = new Append(
+                    EntryKind.USER,
+                    command,
+                    Optional.of(WriteConcern.MAJORITY),
+                    AppendConditions.NONE,
+                    orderOf(command),
+                    now + millis * MILLI);
             commands.put(append, command);
             appends.add(append);
         }
@@ -238,8 +287,10 @@ final class CoreSimulation {
         for (ShardAction action : actions) {
             if (action instanceof ShardAction.Send send) {
                 Connection connection = connections.get(send.address());
-                List<LogRecord> records =
-                        send.appends().stream().map(Append::record).toList();
+                List<LogRecord> records = send.appends().stream()
+                        .map(Append::record)
+                        .map(onTheWire)
+                        .toList();
                 connection.unanswered.addAll(send.appends());
                 connection.requests.add(() -> arrive(connection, send.appends(), records));
             } else if (action instanceof ShardAction.Locate locate) {
@@ -277,6 +328,11 @@ final class CoreSimulation {
         } else if (!calm && random.nextInt(6) == 0) {
             RejectReason reason = REFUSALS.get(random.nextInt(REFUSALS.size()));
             answer(connection, appends, Collections.nCopies(appends.size(), refusal(reason)));
+        } else if (keyed && !calm && appends.size() > 1 && random.nextInt(4) == 0) {
+            RejectReason reason = random.nextBoolean() ? RejectReason.INVALID : RejectReason.QUEUE_FULL;
+            answer(connection, appends.subList(0, 1), List.of(refusal(reason)));
+            pipeline.add(
+                    new Handed(connection, appends.subList(1, appends.size()), records.subList(1, records.size())));
         } else if (limited) {
             admitSome(connection, appends, records);
         } else {

@@ -3,6 +3,8 @@ package io.quorate.statemachine.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.quorate.wal.log.LogRecord;
+import java.util.function.UnaryOperator;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -24,6 +26,18 @@ class CoreSimulationTest {
     @Property(tries = 1500, edgeCases = EdgeCasesMode.NONE)
     void theLogHoldsAPrefixOfWhatAnOrderedWriterAppends(@ForAll long seed) {
         new CoreSimulation(seed, SimulatedCore::new, true).runExpectingPrefix(600);
+    }
+
+    @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
+    void theAppendsOfEachKeyAreCommittedInTheOrderOfTheirCalls(@ForAll long seed) {
+        new CoreSimulation(seed).runExpectingOrder(600, UnaryOperator.identity());
+    }
+
+    @Test
+    void theSimulationFindsAppendsThatDoNotNameTheirPredecessors() {
+        assertThatExceptionOfType(AssertionError.class)
+                .isThrownBy(() -> new CoreSimulation(7).runExpectingOrder(600, LogRecord::withoutPredecessors))
+                .withMessageContaining("the order of key");
     }
 
     @Test

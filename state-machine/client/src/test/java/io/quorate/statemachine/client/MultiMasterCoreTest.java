@@ -3,6 +3,8 @@ package io.quorate.statemachine.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.core.Append;
+import io.quorate.statemachine.client.core.AppendConditions;
+import io.quorate.statemachine.client.core.AppendOrder;
 import io.quorate.statemachine.client.core.KnownAddresses;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.client.core.ReadAnswer;
@@ -62,6 +64,18 @@ class MultiMasterCoreTest {
 
     private Append submit() {
         Append append = new Append(EntryKind.USER, Bytes.utf8("add one"), Optional.empty(), now + 600 * SECOND);
+        core.step(now, new ShardEvent.Submitted(List.of(append)));
+        return append;
+    }
+
+    private Append submit(String key) {
+        Append append = new Append(
+                EntryKind.USER,
+                Bytes.utf8("put"),
+                Optional.empty(),
+                AppendConditions.NONE,
+                AppendOrder.of(List.of(Bytes.utf8(key))),
+                now + 600 * SECOND);
         core.step(now, new ShardEvent.Submitted(List.of(append)));
         return append;
     }
@@ -131,6 +145,30 @@ class MultiMasterCoreTest {
         pass(SECOND);
         serves(2);
         assertThat(sentTo(2)).containsExactly(waiting);
+    }
+
+    @Test
+    void aRefusedWriteIsSentAgainUnlessALaterOneForItsKeyHasTakenEffect() {
+        Append overtaken = submit("a");
+        Append innocent = submit("b");
+        Append later = submit("a");
+        serves(1, 2, 3);
+        assertThat(sentTo(1)).containsExactly(overtaken, innocent, later);
+        answer(1, List.of(overtaken, innocent), new Rejected(RejectReason.QUEUE_FULL, "full"));
+        pass(200 * MILLI);
+        assertThat(sentTo(1)).as("while the later write is unanswered").isEmpty();
+        answer(1, List.of(later), COMMITTED);
+        assertThat(sentTo(1)).containsExactly(innocent);
+        assertThat(overtaken.outcome()).isInstanceOf(Rejected.class);
+    }
+
+    @Test
+    void writesForOneKeyThatWereAllRefusedAreSentAgainInTheirOrder() {
+        List<Append> writes = List.of(submit("a"), submit("a"));
+        serves(1, 2, 3);
+        answer(1, sentTo(1), new Rejected(RejectReason.QUEUE_FULL, "full"));
+        pass(200 * MILLI);
+        assertThat(sentTo(1)).isEqualTo(writes);
     }
 
     @Test

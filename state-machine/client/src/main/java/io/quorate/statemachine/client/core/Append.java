@@ -9,6 +9,8 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.log.WriterId;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -27,6 +29,10 @@ public class Append {
 
     private final long deadlineNanos;
     private final AppendConditions conditions;
+    private final AppendOrder keys;
+
+    /** Its place among the unfinished appends of its keys; null until the writer has it. */
+    private CallsByKey<Append>.Place place;
 
     /** Its place among all appends of the writer. */
     private long order;
@@ -72,6 +78,18 @@ public class Append {
             Optional<WriteConcern> concern,
             AppendConditions conditions,
             long deadlineNanos) {
+        this(kind, command, concern, conditions, AppendOrder.NONE, deadlineNanos);
+    }
+
+    public Append(
+            EntryKind kind,
+            Bytes command,
+            Optional<WriteConcern> concern,
+            AppendConditions conditions,
+            AppendOrder keys,
+            long deadlineNanos) {
+        // The shard checks the order when it applies, and concern ONE does not wait for that.
+        this.keys = keys.isKeyless() && concern.equals(Optional.of(WriteConcern.ONE)) ? AppendOrder.NONE : keys;
         this.conditions = conditions;
         this.kind = Objects.requireNonNull(kind, "kind");
         this.command = Objects.requireNonNull(command, "command");
@@ -91,9 +109,12 @@ public class Append {
         return deadlineNanos;
     }
 
-    /** Bytes that it takes on the wire. */
+    /** Bytes that it takes on the wire, at most. */
     public final int length() {
-        return LogRecord.HEADER_BYTES + conditions.length() + command.length();
+        return LogRecord.HEADER_BYTES
+                + conditions.length()
+                + LogRecord.predecessorBytes(keys.keys().size())
+                + command.length();
     }
 
     final boolean isMeantFor(UUID group) {
@@ -127,6 +148,19 @@ public class Append {
         order = newOrder;
     }
 
+    final void enter(CallsByKey<Append> unfinished) {
+        place = unfinished.add(this, keys);
+    }
+
+    /** Returns nothing for an append that has ended before its writer took it, and for the records that open and close a session. */
+    final Optional<CallsByKey<Append>.Place> place() {
+        return Optional.ofNullable(place);
+    }
+
+    final boolean isKeyless() {
+        return keys.isKeyless();
+    }
+
     final boolean isDone() {
         return outcome != null;
     }
@@ -148,12 +182,29 @@ public class Append {
         session = newSession;
         sequence = newSequence;
         sessionless = kind == EntryKind.USER && writer.equals(WriterId.NONE);
-        record = sessionless
-                ? LogRecord.sessionless(kind, command)
-                : LogRecord.of(kind, writer, newSequence, lowWater, command);
+        if (sessionless) {
+            record = LogRecord.sessionless(kind, command);
+        } else if (kind == EntryKind.USER) {
+            record = LogRecord.after(predecessors(), writer, newSequence, lowWater, command);
+        } else {
+            record = LogRecord.of(kind, writer, newSequence, lowWater, command);
+        }
         if (isConditional()) {
             record = conditions.addTo(record);
         }
+    }
+
+    /** Returns the sequences of the unfinished appends in its session that it follows directly. */
+    private long[] predecessors() {
+        List<Append> earlier = place == null ? List.of() : place.predecessors();
+        long[] sequences = new long[earlier.size()];
+        int count = 0;
+        for (Append append : earlier) {
+            if (append.session == session) {
+                sequences[count++] = append.sequence;
+            }
+        }
+        return count == sequences.length ? sequences : Arrays.copyOf(sequences, count);
     }
 
     /** Whether the shard recognises a second attempt, so that one may follow an attempt whose outcome is unknown. */
@@ -191,6 +242,9 @@ public class Append {
     final void attemptAnswered(String address) {
         openAttempts--;
         latestOpen &= !address.equals(sentTo);
+        if (place != null && !latestOpen) {
+            place.answered();
+        }
         if (openAttempts < 0) {
             throw new IllegalStateException("append answered more often than sent: " + this);
         }

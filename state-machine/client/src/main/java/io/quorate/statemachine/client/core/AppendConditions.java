@@ -4,6 +4,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.WriteConcern;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -34,6 +35,11 @@ public record AppendConditions(
 
     public AppendConditions onlyIn(UUID group) {
         return new AppendConditions(fence, key, caller, Optional.of(group));
+    }
+
+    /** Returns the concern of an append that names none. It is empty for the shard's default. */
+    public Optional<WriteConcern> defaultConcern() {
+        return equals(NONE) ? Optional.empty() : Optional.of(WriteConcern.MAJORITY);
     }
 
     /** Returns the bytes that {@link #addTo} adds. */

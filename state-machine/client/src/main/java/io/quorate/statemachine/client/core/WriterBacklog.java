@@ -31,6 +31,9 @@ import java.util.function.Consumer;
  * room in the window, and only their answers give room in it. The low-water mark that goes with a record never passes an append that
  * still waits for its outcome.
  *
+ * <p>An append names its unfinished predecessors for the same keys, and the shard applies it only after them. It cannot check that across
+ * sessions, or if it is multi-master. There, a refused append ends instead of being sent again once a later one may have taken effect.
+ *
  * <p>For a multi-master shard, the use of one replica counts as an open session whose writer is {@link WriterId#NONE}.
  */
 final class WriterBacklog {
@@ -70,6 +73,8 @@ final class WriterBacklog {
     /** Of former sessions, with an open attempt. */
     private final Set<Append> orphans = new LinkedHashSet<>();
 
+    private final CallsByKey<Append> byKey = new CallsByKey<>();
+
     /** Closes a session that is no longer used. It is sent once, because the session expires without it too. */
     private Optional<Append> closing = Optional.empty();
 
@@ -88,6 +93,7 @@ final class WriterBacklog {
 
     void add(Append append) {
         append.setOrder(++lastOrder);
+        append.enter(byKey);
         fresh.add(append);
     }
 
@@ -109,7 +115,7 @@ final class WriterBacklog {
         if (closing.isPresent()) {
             return true;
         }
-        if (order.isStrict() && (!orphans.isEmpty() || ring.anyOpenAt(leader))) {
+        if (order.isStrict() && (!orphans.isEmpty() || ring.anyOpenAt(leader)) || byKey.awaitsAnswers()) {
             return false;
         }
         if (session != Session.OPEN) {
@@ -173,10 +179,14 @@ final class WriterBacklog {
         while (!again.isEmpty() && (again.peek().isDone() || message.fits(again.peek()))) {
             Append next = again.poll();
             next.setQueued(false);
+            if (!next.isRepeatable()) {
+                endIfOvertaken(next);
+            }
             if (!next.isDone()) {
-                if (order.isStrict() && next.record().lowWater() < ring.lowWater()) {
-                    // With its old mark a full session would refuse it, and then take a later append, whose mark makes
-                    // room.
+                if (next.record().hasPredecessors()
+                        || order.isStrict() && next.record().lowWater() < ring.lowWater()) {
+                    // A predecessor may have failed. With its old mark a full session would refuse it, and then take a
+                    // later append, whose mark makes room.
                     next.encode(life, sessionNumber, writer, next.sequence(), ring.lowWater());
                 }
                 message.add(next);
@@ -189,14 +199,35 @@ final class WriterBacklog {
         while (!queue.isEmpty() && (queue.peek().isDone() || hasRoom() && message.fits(queue.peek()))) {
             Append next = queue.poll();
             next.setQueued(false);
+            endIfOvertaken(next);
             if (!next.isDone() && !next.isMeantFor(life)) {
                 end.accept(next, new Rejected(RejectReason.UNAVAILABLE, "the shard was created again; not applied"));
             } else if (!next.isDone()) {
                 next.encode(life, sessionNumber, writer, ring.next(), ring.lowWater());
                 ring.add(next);
                 message.add(next);
+                if (!orphans.isEmpty()) {
+                    next.place()
+                            .filter(place -> place.predecessors().stream().anyMatch(orphans::contains))
+                            .ifPresent(CallsByKey.Place::overtake);
+                }
             }
         }
+    }
+
+    /** A multi-master shard has no order for appends without a key. */
+    private void endIfOvertaken(Append append) {
+        boolean overtaken = append.place().filter(CallsByKey.Place::isOvertaken).isPresent();
+        if (overtaken && !append.isDone() && (hasSession() || !append.isKeyless())) {
+            end.accept(
+                    append,
+                    append.verdict(RejectReason.UNAVAILABLE, "a later append for the same key has been sent since"));
+        }
+    }
+
+    /** The latest attempt of an append was rejected. Later appends of its keys wait until those on their way are answered. */
+    void rejected(Append append) {
+        append.place().ifPresent(place -> place.refused(later -> later.isLatestOpen() && !later.isQueued()));
     }
 
     private Append opening(long now) {
@@ -320,6 +351,7 @@ final class WriterBacklog {
 
     /** Sends everything of the session again, except where an attempt is open at the address already. */
     void sendAllAgain(String address) {
+        byKey.awaitNoAnswers();
         ring.forEach(append -> {
             if (!append.isOpenAt(address)) {
                 sendAgain(append);
@@ -333,6 +365,12 @@ final class WriterBacklog {
 
     /** An append is over. */
     void ended(Append append) {
+        append.place().ifPresent(place -> {
+            if (!append.isRepeatable() && !(append.outcome() instanceof Rejected)) {
+                place.overtake();
+            }
+            place.remove();
+        });
         if (isInSession(append)) {
             ring.answered(append.sequence());
         } else {

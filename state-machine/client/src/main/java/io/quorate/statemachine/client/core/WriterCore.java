@@ -201,6 +201,9 @@ final class WriterCore {
 
     private void rejected(Append append, Rejected rejected, AppendsAnswered event, long now) {
         append.remember(rejected);
+        if (!append.isLatestOpen()) {
+            backlog.rejected(append);
+        }
         if (append.kind() == EntryKind.SESSION_OPEN) {
             backlog.openingRejected(rejected);
         }

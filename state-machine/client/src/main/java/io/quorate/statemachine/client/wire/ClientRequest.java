@@ -32,8 +32,11 @@ public sealed interface ClientRequest {
         /** From this version on, a node reads the default concern of gossip shards. */
         public static final int TWO_IF_REACHABLE = 8;
 
+        /** From this version on, a node reads the predecessors of records. */
+        public static final int PREDECESSORS = 8;
+
         /** The version that this build speaks. */
-        public static final int PROTOCOL = TWO_IF_REACHABLE;
+        public static final int PROTOCOL = PREDECESSORS;
 
         public Hello {
             if (protocol < 1 || protocol > 0xffff) {

@@ -266,12 +266,14 @@ public final class KvClient {
 
     /** A shard that was never split takes any key, so only the route can tell that a transaction spans shards. */
     private ShardClient shardOf(KvCommand command) {
-        return shard instanceof RoutedHandle routed && command instanceof KvCommand.Transaction transaction
-                ? routed.forRequestWith(Stream.concat(
-                                transaction.conditions().stream().map(KvCondition::key),
-                                transaction.writes().stream().map(KvCommand.Write::key))
-                        .toList())
-                : shard;
+        if (!(command instanceof KvCommand.Transaction transaction)) {
+            return shard.orderedBy(List.of(((KvCommand.Write) command).key()));
+        }
+        List<Bytes> keys = Stream.concat(
+                        transaction.conditions().stream().map(KvCondition::key),
+                        transaction.writes().stream().map(KvCommand.Write::key))
+                .toList();
+        return shard instanceof RoutedHandle routed ? routed.forRequestWith(keys) : shard.orderedBy(keys);
     }
 
     private Duration timeout() {

@@ -228,7 +228,9 @@ public final class MultiMasterClient {
 
     private KvWritten write(MergeCommand command) {
         return MergeAnswers.written(
-                KvClient.committed(shard.appendAndWait(command.encode(), concern, shard.defaultTimeout())), concern);
+                KvClient.committed(shard.orderedBy(List.of(command.key()))
+                        .appendAndWait(command.encode(), concern, shard.defaultTimeout())),
+                concern);
     }
 
     private Bytes ask(MergeQuery query) {
@@ -237,7 +239,8 @@ public final class MultiMasterClient {
     }
 
     private CompletableFuture<KvWritten> writeAsync(MergeCommand command) {
-        return shard.append(command.encode(), concern, shard.defaultTimeout())
+        return shard.orderedBy(List.of(command.key()))
+                .append(command.encode(), concern, shard.defaultTimeout())
                 .thenApply(outcome -> MergeAnswers.written(KvClient.committed(outcome), concern));
     }
 

@@ -7,9 +7,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
-import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriterId;
-import java.util.Optional;
 
 /**
  * Translates entries for subscribers and mirrors that do not know feature level 9. They would stop at a record with a condition, and
@@ -17,11 +15,6 @@ import java.util.Optional;
  */
 public final class OlderReaders {
     private OlderReaders() {}
-
-    /** A reader that does not know feature level 13 would stop at a caller's name. */
-    static LogRecord forLevel(LogRecord record, int featureLevel) {
-        return featureLevel >= VersionSupport.SERVICES ? record : record.calledBy(Optional.empty());
-    }
 
     static LogRecord readable(LogRecord record, ManagedShard shard) {
         Bytes payload = shard.descriptor().application().equals(KvApplication.NAME)

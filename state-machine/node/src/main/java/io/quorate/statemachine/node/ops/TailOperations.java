@@ -62,7 +62,8 @@ public final class TailOperations {
                                 it.epoch(),
                                 it.timestampMillis(),
                                 understood
-                                        ? OlderReaders.forLevel(it.record(), request.featureLevel())
+                                        ? it.record()
+                                                .forLevel(request.featureLevel())
                                                 .encoded()
                                         : OlderReaders.readable(it.record(), shard)
                                                 .encoded()))

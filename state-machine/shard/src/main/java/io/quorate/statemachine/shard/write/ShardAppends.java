@@ -408,16 +408,14 @@ public final class ShardAppends {
     }
 
     /**
-     * A replica of an earlier build would halt at a caller's name. A raise of the versions is a barrier, so the level that this sees is the
-     * one at which the records are applied, and none loses its name at level 13.
+     * A replica of an earlier build would halt at a caller's name or at predecessors. A raise of the versions is a barrier, so the level that
+     * this sees is the one at which the records are applied, and none loses a part that its level allows.
      */
     private List<LogRecord> loggable(List<LogRecord> records) {
-        return shard.state().facts().versions().featureLevel() >= VersionSupport.SERVICES
-                        || records.stream().allMatch(record -> record.caller().isEmpty())
+        int level = shard.state().facts().versions().featureLevel();
+        return level >= VersionSupport.SAFE_DEFAULTS
                 ? records
-                : records.stream()
-                        .map(record -> record.calledBy(Optional.empty()))
-                        .toList();
+                : records.stream().map(record -> record.forLevel(level)).toList();
     }
 
     /**
@@ -448,6 +446,7 @@ public final class ShardAppends {
         for (PendingAppend append : batch.appends()) {
             if (append.concern() instanceof WriteConcern.One
                     && !append.record().isConditional()
+                    && !append.record().hasPredecessors()
                     && !isForeign(append.record())) {
                 ones.add(append);
             }
