@@ -12,11 +12,13 @@ import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A view of a handle whose futures complete on the event loop. It serves blocking calls, and Quorate's own code that never blocks. */
+/**
+ * A view of a handle whose futures complete on the event loop. It serves blocking calls, and Quorate's own code that never blocks. That code
+ * calls for many independent users, so the view ignores {@link #orderedBy}.
+ */
 record DirectShard(ShardHandle shard, AppendConditions conditions, AppendOrder order) implements ShardClient {
     @Override
     public ShardId id() {
@@ -36,11 +38,6 @@ record DirectShard(ShardHandle shard, AppendConditions conditions, AppendOrder o
     @Override
     public ShardClient idempotent(IdempotencyKey key) {
         return new DirectShard(shard, conditions.with(key), order);
-    }
-
-    @Override
-    public ShardClient orderedBy(Collection<Bytes> keys) {
-        return new DirectShard(shard, conditions, AppendOrder.of(keys));
     }
 
     @Override
