@@ -3,6 +3,7 @@ package io.quorate.statemachine.node.ops;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.RepairOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
@@ -74,7 +75,7 @@ record HostingOperations(LocalNode node, Function<Optional<PeerId>, ShardHost> h
             }
         } catch (IOException | UncheckedIOException | IllegalArgumentException | StateStoreException | LinkageError e) {
             String why = NodeProblems.describe(e);
-            unopened.failed(descriptor.shard(), "cannot be opened: " + why);
+            unopened.failed(descriptor.shard(), "cannot be opened: " + StoredText.of(descriptor.shard(), why));
             throw new AdminException(
                     AdminError.FAILED,
                     "shard " + descriptor.shard() + " cannot be opened: " + why + " (on node "

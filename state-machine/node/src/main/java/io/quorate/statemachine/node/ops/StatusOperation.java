@@ -103,7 +103,7 @@ final class StatusOperation {
                 .map(shard -> replica(host.get(), shard, request.brief().isEmpty()))
                 .toList();
         Map<String, String> failures = new TreeMap<>();
-        unopened.current().forEach((shard, why) -> failures.put(shard.value(), StoredText.of(shard, why)));
+        unopened.current().forEach((shard, why) -> failures.put(shard.value(), why));
         Map<String, Generation> floors = new TreeMap<>();
         for (ShardId shard : named) {
             facts.filter(known -> known.of(shard).isPresent())

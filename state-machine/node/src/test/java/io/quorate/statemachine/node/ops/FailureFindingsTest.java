@@ -42,7 +42,7 @@ class FailureFindingsTest {
     void aMergeProblemIsAFindingUntilACheckPasses() {
         metrics.failures().mergeChecked(Optional.of("it throws"));
         assertThat(findings(0)).extracting(ClusterFinding::code).containsExactly(Code.MERGE_FAILING);
-        assertThat(findings(0).get(0).message()).isEqualTo("s on n1: it throws");
+        assertThat(findings(0).get(0).message()).isEqualTo("s on n1: <<data of s: it throws>>");
 
         metrics.failures().mergeChecked(Optional.empty());
         assertThat(findings(0)).isEmpty();
