@@ -19,7 +19,6 @@ final class LeanSelection {
             "quorate.rejects;reason=queue_full;",
             "quorate.rejects;reason=too_many_sessions;",
             "quorate.rejects;reason=unavailable;",
-            "quorate.request.",
             "quorate.sessions;",
             "quorate.slot.held.bytes;",
             "quorate.slot.lag.entries;",
@@ -46,6 +45,11 @@ final class LeanSelection {
             }
         }
         return false;
+    }
+
+    /** Returns whether a metric is one of a request, which {@link RequestSums} adds up for the node. */
+    static boolean isOfRequest(String dropwizardName) {
+        return dropwizardName.startsWith("quorate.request.");
     }
 
     static boolean keepsBucket(double boundSeconds) {

@@ -8,7 +8,7 @@ import java.util.Locale;
 public enum MetricsLevel {
     /** Everything that Quorate and Apache Ratis measure. This is the default. */
     FULL,
-    /** About 40 series and those of each request of tables, which include all that the supplied dashboard and alert rules use. Each means the same as at {@link #FULL}. */
+    /** About 40 series, which include all that the supplied dashboard and alert rules use. The metrics of requests are sums over the node's replicas. */
     LEAN;
 
     /** Returns the name in a configuration file. */

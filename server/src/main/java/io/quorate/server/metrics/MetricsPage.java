@@ -51,6 +51,7 @@ public final class MetricsPage {
     private final MetricsLevel level;
     private final Supplier<Optional<List<ClusterFinding>>> findings;
     private final Optional<UsageMetrics> usage;
+    private final RequestSums requests = new RequestSums();
 
     public MetricsPage(
             MetricRegistry own,
@@ -103,6 +104,10 @@ public final class MetricsPage {
         all.addAll(TableMetrics.collect(health.shards()));
         usage.ifPresent(node -> all.addAll(node.collect(health.shards(), level)));
         all.addAll((level == MetricsLevel.LEAN ? lean() : full()).all());
+        if (level == MetricsLevel.LEAN) {
+            all.addAll(requests.collect(
+                    health.shards().stream().map(ManagedShard::metrics).toList()));
+        }
         findings.get().map(MetricsPage::count).ifPresent(all::add);
         JVM.forEach(collector -> all.addAll(collector.collect()));
         return all;

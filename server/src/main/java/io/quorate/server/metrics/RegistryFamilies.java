@@ -49,6 +49,11 @@ final class RegistryFamilies {
         add(registry, (name, metric) -> LeanSelection.keepsMetric(name), LeanSelection::keepsBucket);
     }
 
+    /** Adds the metrics of a replica's requests, with the buckets of {@link MetricsLevel#LEAN}. */
+    void addLeanRequests(MetricRegistry registry) {
+        add(registry, (name, metric) -> LeanSelection.isOfRequest(name), LeanSelection::keepsBucket);
+    }
+
     private void add(MetricRegistry registry, MetricFilter filter, DoublePredicate buckets) {
         registry.getMetrics().forEach((name, metric) -> {
             if (filter.matches(name, metric)) {
