@@ -7,6 +7,7 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.resource.CallerShares;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +21,9 @@ import java.util.function.Supplier;
 
 /** The feeds that have watchers on this node, and the limit on the pages that they cache together. Thread-safe. */
 final class ChangeFeeds implements AutoCloseable {
-    private static final int MAX_FEEDS = 256;
+    /** One caller can start 256 of them. */
+    private static final int MAX_FEEDS = 320;
+
     private static final long CACHE_BYTES = 32 << 20;
 
     private record Source(UUID group, Optional<String> slot) {}
@@ -33,7 +36,10 @@ final class ChangeFeeds implements AutoCloseable {
     /** Its queue holds at most one task for each watcher. */
     private final ExecutorService senders;
 
+    private final CallerShares places = new CallerShares(MAX_FEEDS);
+
     // Guarded by this.
+    private final Map<ChangeFeed, String> starters = new HashMap<>();
     private final Map<Source, ChangeFeed> feeds = new HashMap<>();
     private final Map<ChangeFeed, Integer> watchers = new HashMap<>();
     private final Queue<Cached> cache = new ArrayDeque<>();
@@ -51,19 +57,23 @@ final class ChangeFeeds implements AutoCloseable {
     }
 
     synchronized boolean isFull() {
-        return feeds.size() >= MAX_FEEDS;
+        return places.refusesLargestHolder(1);
     }
 
-    /** The caller must {@link #leave} the feed. */
-    synchronized ChangeFeed join(ShardDescriptor shard, Optional<String> slot) {
+    /** The caller must {@link #leave} the feed. A feed counts against the share of the account that has started it. */
+    synchronized ChangeFeed join(String account, ShardDescriptor shard, Optional<String> slot) {
         Source source = new Source(shard.groupId(), slot);
         if (senders.isShutdown()) {
             throw ClusterGateway.notServing();
         }
-        if (isFull() && !feeds.containsKey(source)) {
-            throw new HttpProblem(503, "BUSY", "this node already streams " + MAX_FEEDS + " shards and slots");
-        }
         admin = Optional.of(admin.orElseGet(connect));
+        if (!feeds.containsKey(source) && !places.tryTake(account, 1)) {
+            throw new HttpProblem(
+                    503,
+                    "BUSY",
+                    "this node already streams " + places.heldBy(account)
+                            + " shards and slots for this caller, which is its share of " + MAX_FEEDS);
+        }
         ChangeFeed feed = feeds.computeIfAbsent(
                 source,
                 absent -> new ChangeFeed(
@@ -71,6 +81,7 @@ final class ChangeFeeds implements AutoCloseable {
                         shard.application().equals(KvApplication.NAME),
                         this::cached,
                         threads));
+        starters.putIfAbsent(feed, account);
         watchers.merge(feed, 1, Integer::sum);
         return feed;
     }
@@ -78,6 +89,7 @@ final class ChangeFeeds implements AutoCloseable {
     synchronized void leave(ChangeFeed feed) {
         if (watchers.merge(feed, -1, Integer::sum) == 0) {
             watchers.remove(feed);
+            places.giveBack(starters.remove(feed), 1);
             feeds.values().remove(feed);
             feed.close();
             cache.stream().filter(each -> each.feed() == feed).forEach(this::evict);

@@ -117,7 +117,8 @@ record ChangeRequest(HttpCall call, Bytes prefix, long limit, List<ChangePositio
         ChangeFeeds feeds = shards.get(0).cluster().changes();
         List<ChangeFeed> joined = new ArrayList<>();
         return CompletableFuture.runAsync(
-                        () -> shards.forEach(shard -> joined.add(feeds.join(shard.descriptor(), call.text("slot")))),
+                        () -> shards.forEach(
+                                shard -> joined.add(feeds.join(call.account(), shard.descriptor(), call.text("slot")))),
                         call.executor())
                 .thenCompose(ready -> {
                     List<CompletableFuture<ChangeStream.Source>> sources = new ArrayList<>();

@@ -38,7 +38,10 @@ final class WatchApi {
     private final ClusterGateway cluster;
     private final HttpCall call;
     private final Bytes json;
-    private final QueryWatch<Bytes> events = new QueryWatch<>(this::read);
+    private final WatchedResults results;
+
+    /** Follows the digests of {@link #results}. */
+    private final QueryWatch<Bytes> digests;
 
     /** The shards that the last read has reached. */
     private volatile Set<ShardId> shards = Set.of();
@@ -50,17 +53,24 @@ final class WatchApi {
         this.cluster = cluster;
         this.call = call;
         this.json = call.bytes(REQUEST).orElse(call.body());
+        this.results = new WatchedResults(call::reserve, call.executor());
+        this.digests = new QueryWatch<>(watched -> results.read(() -> read(watched)));
     }
 
     /** The response begins with the first result, so a request that cannot be watched gets a status of its own. */
     static CompletableFuture<HttpReply> watch(ClusterGateway cluster, HttpCall call) {
         WatchApi watch = new WatchApi(cluster, call);
-        return watch.events
+        return watch.digests
                 .next()
-                .thenApply(first -> HttpReply.stream(EventText.CONTENT_TYPE, out -> {
-                    out.closed().thenRun(watch.events::close);
-                    watch.send(out, first);
+                .thenApply(_ -> HttpReply.stream(EventText.CONTENT_TYPE, out -> {
+                    out.closed().thenRun(watch::close);
+                    watch.send(out);
                 }));
+    }
+
+    private void close() {
+        digests.close();
+        results.close();
     }
 
     private CompletableFuture<Bytes> read(UnaryOperator<ShardClient> watched) {
@@ -145,27 +155,36 @@ final class WatchApi {
                 call.executor());
     }
 
-    private void send(HttpStream out, Bytes event) {
-        out.write(event)
-                .thenRun(() -> events.next()
-                        .orTimeout(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS)
-                        .handleAsync(this::checked, cluster.changes().senders())
-                        .whenComplete((next, failure) -> {
-                            if (failure == null) {
-                                send(out, next);
-                            } else if (!out.closed().isDone()) {
-                                out.write(Bytes.utf8(EventText.end(call.shown(ChangeStream.problem(failure)))));
-                                out.close();
-                            }
-                        }));
+    private void send(HttpStream out) {
+        out.write(results.take()).thenRun(() -> {
+            results.sent();
+            awaitChange(out);
+        });
+    }
+
+    private void awaitChange(HttpStream out) {
+        digests.next()
+                .orTimeout(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS)
+                .handleAsync(
+                        (_, failure) -> hasChanged(failure), cluster.changes().senders())
+                .whenComplete((changed, failure) -> {
+                    if (failure == null && changed) {
+                        send(out);
+                    } else if (failure == null) {
+                        out.write(HEARTBEAT).thenRun(() -> awaitChange(out));
+                    } else if (!out.closed().isDone()) {
+                        out.write(Bytes.utf8(EventText.end(call.shown(ChangeStream.problem(failure)))));
+                        out.close();
+                    }
+                });
     }
 
     /** Nothing is sent to a caller that has lost its permission. */
-    private Bytes checked(Bytes event, Throwable failure) {
+    private boolean hasChanged(Throwable failure) {
         if (failure != null && !(failure instanceof TimeoutException)) {
             throw ApiErrors.translate(failure);
         }
         shards.forEach(shard -> call.reauthorize(AccessRole.READER, shard));
-        return failure == null ? event : HEARTBEAT;
+        return failure == null;
     }
 }

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpFields;
@@ -36,20 +35,19 @@ final class Dispatcher {
     private static final int MIN_GZIP_BYTES = 4096;
     private static final Pattern ACCEPTS_GZIP = Pattern.compile("\\bgzip\\s*(,|$)");
 
-    /** A larger request is parsed on a thread of its own, and a larger answer counts towards {@link #maxUnsentBytes}. */
+    /** A larger request is parsed on a thread of its own, and a larger answer counts towards {@link #answers}. */
     private static final int LARGE_BYTES = 16 << 10;
 
-    private static final long MAX_UNSENT_BYTES = 128 << 20;
     private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(10);
 
     private final List<HttpRoute> routes;
     private final RequestGuard guard;
     private final HttpMetrics metrics;
     private final AcceptedRequests accepted;
-    private final long maxUnsentBytes;
+    private final AnswerBudget answers;
+    private final StreamPlaces streams;
     private final Map<Lane, LaneLimiter> limiters = new EnumMap<>(Lane.class);
     private final Map<Lane, LaneQueues> queues = new EnumMap<>(Lane.class);
-    private final AtomicLong unsentBytes = new AtomicLong();
 
     /** The state of one request, which passes from thread to thread. */
     private static final class Exchange {
@@ -86,10 +84,13 @@ final class Dispatcher {
         this.guard = guard;
         this.metrics = metrics;
         this.accepted = accepted;
-        this.maxUnsentBytes = Math.min(MAX_UNSENT_BYTES, heap.bytesOf(HeapShares.Share.HTTP_ANSWERS));
+        this.answers = new AnswerBudget(heap);
+        this.streams = new StreamPlaces(heap);
         for (Lane lane : Lane.values()) {
             if (lane.maxRunning > 0) {
                 limiters.put(lane, new LaneLimiter(lane, System::nanoTime));
+            }
+            if (lane.maxRunning > 0 && lane != Lane.STREAMS) {
                 queues.put(lane, new LaneQueues(lane, heap));
             }
         }
@@ -163,7 +164,7 @@ final class Dispatcher {
             Optional<Map<String, String>> variables = route.match(path);
             if (variables.isPresent() && route.method().equals(method)) {
                 exchange.route = Optional.of(route);
-                exchange.call = Optional.of(new HttpCall(request, route, variables.get(), guard));
+                exchange.call = Optional.of(new HttpCall(request, route, variables.get(), guard, answers));
                 return serve(exchange, exchange.call.get());
             } else if (variables.isPresent()) {
                 allowed.add(route.method().equals("GET") ? "GET, HEAD" : route.method());
@@ -202,7 +203,7 @@ final class Dispatcher {
                         ready -> call.route().blocks() || call.body().length() > LARGE_BYTES
                                 ? received.thenComposeAsync(action, call.executor())
                                 : action.apply(ready))
-                .thenApply(reply -> lane == Lane.KEYS ? reserved(exchange, reply) : reply);
+                .thenApply(reply -> lane == Lane.KEYS ? reserved(exchange, call, reply) : reply);
     }
 
     /** A caller that sends a key repeats its request without looking, so a route must not act on it and forget the key. */
@@ -221,13 +222,18 @@ final class Dispatcher {
         if (lane.maxRunning == 0) {
             return CompletableFuture.completedFuture(null);
         }
-        limiters.get(lane)
-                .enter(call.caller().authenticated() ? call.caller().name() : Request.getRemoteAddr(exchange.request));
+        limiters.get(lane).enter(call.account());
         boolean checked = call.route().lane().reachesCluster();
         if (checked) {
             call.readQuery();
         }
         int bodyBytes = checked ? call.checkBody() : 0;
+        if (lane == Lane.STREAMS) {
+            long requestBytes =
+                    bodyBytes + exchange.request.getHttpURI().getPathQuery().length();
+            exchange.releases.add(streams.enter(call.account(), StreamPlaces.bytesOf(call.route(), requestBytes)));
+            return call.readBody();
+        }
         LaneQueues queue = queues.get(lane);
         LaneQueues.Ticket ticket = queue.enter(LaneQueues.Demand.of(call, bodyBytes));
         exchange.releases.add(() -> queue.leave(ticket));
@@ -258,14 +264,18 @@ final class Dispatcher {
     }
 
     /** Bounds the memory that slow readers of all shards hold together. The answer to a write cannot be refused any more. */
-    private HttpReply reserved(Exchange exchange, HttpReply reply) {
+    private HttpReply reserved(Exchange exchange, HttpCall call, HttpReply reply) {
         int bytes = reply.body().length();
         if (bytes > LARGE_BYTES) {
-            exchange.releases.add(() -> unsentBytes.addAndGet(-bytes));
-            if (unsentBytes.addAndGet(bytes) > maxUnsentBytes && !exchange.changes()) {
-                throw new HttpProblem(
-                        503, "BUSY", "clients have yet to read " + maxUnsentBytes + " bytes of earlier answers");
-            }
+            AnswerBudget.Hold hold = exchange.changes() && !call.route().receivesEvents()
+                    ? answers.hold(call.account(), bytes)
+                    : answers.tryHold(call.account(), bytes)
+                            .orElseThrow(() -> new HttpProblem(
+                                    503,
+                                    "BUSY",
+                                    "clients have yet to read earlier answers, which fill this caller's share of "
+                                            + answers.capacity() + " bytes"));
+            exchange.releases.add(hold::release);
         }
         return reply;
     }
@@ -349,6 +359,6 @@ final class Dispatcher {
     }
 
     boolean refusesStreams() {
-        return queues.get(Lane.STREAMS).isFull();
+        return streams.refusesAny();
     }
 }

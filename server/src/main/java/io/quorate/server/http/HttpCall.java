@@ -39,6 +39,7 @@ public final class HttpCall {
     private final Executor executor;
     private final HttpRoute route;
     private final RequestGuard guard;
+    private final AnswerBudget answers;
     private final Caller caller;
     private final Supplier<Caller> currentCaller;
     /** The variables of the path and the query's parameters, still percent-encoded. */
@@ -49,8 +50,10 @@ public final class HttpCall {
 
     private Bytes body = Bytes.EMPTY;
 
-    HttpCall(Request request, HttpRoute route, Map<String, String> variables, RequestGuard guard) {
+    HttpCall(
+            Request request, HttpRoute route, Map<String, String> variables, RequestGuard guard, AnswerBudget answers) {
         this.request = request;
+        this.answers = answers;
         this.executor =
                 request.getConnectionMetaData().getConnector().getServer().getThreadPool();
         this.route = route;
@@ -105,6 +108,16 @@ public final class HttpCall {
         }
         Bytes json = guard.access().disclosure().jsonShownTo(guard.asReaderOfData(caller), reply.body());
         return new HttpReply(reply.status(), reply.headers(), json, reply.producer());
+    }
+
+    /** Returns the name under which the node's limits count the caller: that of its certificate or token, or else its IP address. */
+    public String account() {
+        return caller.authenticated() ? caller.name() : caller.address().orElseThrow();
+    }
+
+    /** Asks for the memory to read a result from the shard or route of the path. Any thread may call this. */
+    public AnswerBudget.Hold reserve(long estimatedBytes) {
+        return answers.reserve(account(), text("shard").orElse(""), estimatedBytes);
     }
 
     /** Returns the caller's identity, for a check in another cluster. */

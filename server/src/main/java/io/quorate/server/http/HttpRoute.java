@@ -83,6 +83,11 @@ public record HttpRoute(
         return !method.equals("GET") && !(method.equals("POST") && role.equals(Optional.of(AccessRole.READER)));
     }
 
+    /** Returns whether this is the long poll of an outbox, which needs a writer's role but changes nothing. */
+    boolean receivesEvents() {
+        return path.endsWith("/receive");
+    }
+
     /** Returns a route that anyone may read. Its action must not block. */
     public static HttpRoute open(String path, Action action) {
         return new HttpRoute("GET", path, Optional.empty(), Lane.UNLIMITED, Set.of(), action);

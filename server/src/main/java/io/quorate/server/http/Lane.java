@@ -15,8 +15,8 @@ public enum Lane {
     CONFIRMATIONS(32, 256, 20, 0),
     /** Reads and writes of a shard's data. They hold no thread. */
     KEYS(4096, 0, 100_000, 2 << 20),
-    /** Responses that stay open. They hold no thread, but they keep their bodies. */
-    STREAMS(4096, 0, 1000, 16 << 10);
+    /** Responses that stay open. They hold no thread, and {@link StreamPlaces} admits them. One caller can have 4,096. */
+    STREAMS(5120, 0, 1000, 16 << 10);
 
     /** 0 for no limit. */
     final int maxRunning;

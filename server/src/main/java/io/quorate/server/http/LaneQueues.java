@@ -41,7 +41,7 @@ final class LaneQueues {
             HttpRoute route = call.route();
             String shard = call.text("shard").orElse("");
             if (route.lane() != Lane.KEYS) {
-                boolean queued = route.lane() == Lane.METRICS || route.lane() != Lane.STREAMS && !shard.isEmpty();
+                boolean queued = route.lane() == Lane.METRICS || !shard.isEmpty();
                 return new Demand(
                         queued ? route.method() + " " + route.path().replace("{shard}", shard) : "",
                         1,
@@ -52,10 +52,13 @@ final class LaneQueues {
                 shard = "in a route, by " + call.caller().name();
             }
             int weight = bodyBytes <= SMALL_BODY_BYTES ? 0 : bodyBytes;
-            if (route.path().endsWith("/receive")) {
-                // These wait for events, so no other request may wait for them.
+            if (route.receivesEvents()) {
+                // These wait for events, so neither other requests nor other callers may wait for them.
                 String outbox = call.text("outbox").orElse("");
-                return new Demand("receives from outbox " + outbox + " of " + shard, weight, MAX_RUNNING_JSON_READS);
+                return new Demand(
+                        "receives from outbox " + outbox + " of " + shard + " by " + call.account(),
+                        weight,
+                        MAX_RUNNING_JSON_READS);
             } else if (route.changes()) {
                 return new Demand("writes to shard " + shard, weight, MAX_PER_QUEUE);
             }
@@ -134,10 +137,6 @@ final class LaneQueues {
             share.waiting.add(ticket);
         }
         return ticket;
-    }
-
-    synchronized boolean isFull() {
-        return freePlaces == 0;
     }
 
     /** Gives back the place of a request that has ended, whether it ran or not. */

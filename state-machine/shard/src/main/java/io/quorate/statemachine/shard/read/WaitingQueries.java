@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.read;
 
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.client.wire.WaitQuery;
 import io.quorate.statemachine.client.wire.WaitQuery.Outcome;
 import io.quorate.statemachine.host.QueryResult;
@@ -10,6 +11,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.resource.WatchRoom;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -54,8 +56,9 @@ final class WaitingQueries {
             QueryResult result = reader.query(wait.query(), read::recording);
             waiter.await(read);
             long bytes = WatchRoom.bytesOf(wait.query().length(), read.heapBytes());
-            if (room.tryTake(bytes, wait.first())) {
-                answer.whenComplete((outcome, failure) -> room.giveBack(bytes));
+            Optional<String> caller = CallerQuery.callerOf(wait.query());
+            if (room.tryTake(caller, bytes, wait.first())) {
+                answer.whenComplete((outcome, failure) -> room.giveBack(caller, bytes));
                 if (WaitQuery.digestOf(result.value()).equals(wait.digest())) {
                     answerAt(answer, Outcome.UNCHANGED, endNanos);
                 } else {

@@ -1,0 +1,40 @@
+package io.quorate.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.wal.resource.HeapShares;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class StreamPlacesTest {
+    private static final int SMALL = 13 << 10;
+
+    private static List<Runnable> open(StreamPlaces places, String caller, int streams, int bytes) {
+        return Stream.generate(() -> places.enter(caller, bytes)).limit(streams).toList();
+    }
+
+    @Test
+    void oneCallerGetsThousandsOfStreamsAndLocksOutNoOther() {
+        StreamPlaces places = new StreamPlaces(new HeapShares(384 << 20));
+        List<Runnable> backend = open(places, "backend", 4096, SMALL);
+
+        assertThatThrownBy(() -> places.enter("backend", SMALL)).hasMessageContaining("has 4096 open streams");
+        assertThat(places.refusesAny()).isTrue();
+        assertThat(open(places, "other", 800, SMALL)).hasSize(800);
+
+        backend.forEach(Runnable::run);
+
+        assertThat(places.refusesAny()).isFalse();
+    }
+
+    @Test
+    void aSmallHeapAdmitsFewerStreamsWithLargeRequests() {
+        StreamPlaces places = new StreamPlaces(new HeapShares(64 << 20));
+
+        assertThatThrownBy(() -> open(places, "backend", 300, 64 << 10))
+                .hasMessageContaining("has 204 open streams, which is its share of the node's 16 MiB");
+        assertThat(open(places, "other", 100, SMALL)).hasSize(100);
+    }
+}
