@@ -59,6 +59,7 @@ class DataCommandsTest {
         assertThat(run("kv", "get", "orders", "k1").out()).isEqualTo("v1" + System.lineSeparator());
         JsonNode entry = json(ExitCode.OK, "kv", "get", "orders", "k1");
         assertThat(entry.path("version").asLong()).isEqualTo(lsn);
+        assertThat(entry.path("versionString").textValue()).isEqualTo(Long.toString(lsn));
 
         assertThat(run("kv", "cas", "orders", "k1", "--expect", "v1", "--set", "v2")
                         .status())

@@ -121,6 +121,7 @@ record ItemPrinter(KvEncodings encodings, Output out) {
             json.put("siblings", item.values().stream().map(ItemPrinter::json).toList());
         }
         item.counter().ifPresent(sum -> json.put("counter", sum));
+        item.counter().ifPresent(sum -> json.put("counterString", Long.toString(sum)));
         if (!item.set().isEmpty()) {
             json.put(
                     "set",
@@ -138,6 +139,7 @@ record ItemPrinter(KvEncodings encodings, Output out) {
     private static Map<String, Object> json(KvItem.Version version) {
         Map<String, Object> json = object("value", version.value());
         json.put("version", version.version());
+        json.put("versionString", Long.toString(version.version()));
         json.put("replica", version.replica().value());
         json.put("time", version.time().toString());
         return json;

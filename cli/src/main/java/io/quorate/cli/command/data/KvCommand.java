@@ -414,6 +414,7 @@ public final class KvCommand extends CommandGroup {
         JsonText.put(json, "key", entry.key());
         JsonText.put(json, "value", entry.value());
         json.put("version", entry.version());
+        json.put("versionString", Long.toString(entry.version()));
         return json;
     }
 }
