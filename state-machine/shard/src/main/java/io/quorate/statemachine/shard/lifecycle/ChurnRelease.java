@@ -34,19 +34,22 @@ final class ChurnRelease {
     /** The pause after a measurement is this many times as long as it took, which matters on a node with hundreds of shards. */
     private static final int PAUSE_FACTOR = 10;
 
+    /** A release that has lacked the room is repeated after this many times as long as it took. */
+    private static final int RETRY_FACTOR = 2;
+
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     /**
      * The result of a replica's last release.
      *
      * @param budgetBytes how much its compaction was allowed to write; 0 if there was none
+     * @param restedNanos when the pause after it ends
      */
-    private record Settled(long fileBytes, long budgetBytes) {
-        static final Settled NEVER = new Settled(0, 0);
+    private record Settled(long fileBytes, long budgetBytes, long restedNanos) {
+        static final Settled NEVER = new Settled(0, 0, 0);
 
-        /** A compaction that may have lacked the room is tried again once the room has doubled. */
-        boolean deservesRetry(long workingBytes) {
-            return fileBytes > budgetBytes && workingBytes / 2 > budgetBytes;
+        boolean mayHaveLackedRoom() {
+            return fileBytes > budgetBytes;
         }
     }
 
@@ -109,12 +112,24 @@ final class ChurnRelease {
 
     private ReleasePlan.Usage<ReleasableReplica> measure(ReleasableReplica replica, Settled last) {
         long fileBytes = fileBytes(replica);
-        Settled now = last.deservesRetry(disk.workingBytes()) && replica.canAdvance()
+        Settled now = last.mayHaveLackedRoom() && mayFitNow(replica, last)
                 ? Settled.NEVER
-                : new Settled(Math.min(fileBytes, last.fileBytes()), last.budgetBytes());
+                : new Settled(Math.min(fileBytes, last.fileBytes()), last.budgetBytes(), last.restedNanos());
         settled.put(replica.shard(), now);
         return new ReleasePlan.Usage<>(
                 replica, fileBytes, now.fileBytes(), replica.pendingBytes(), replica.windowBytes());
+    }
+
+    /** The room may have doubled. On a full disk, the entries that a leader still takes are deletions, so the state may also have shrunk. */
+    private boolean mayFitNow(ReleasableReplica replica, Settled last) {
+        return disk.workingBytes() / 2 > last.budgetBytes() && replica.canAdvance()
+                || disk.isFull() && replica.pendingBytes() > 0 && System.nanoTime() - last.restedNanos() >= 0;
+    }
+
+    private void settle(ReleasableReplica replica, long budgetBytes, long beganNanos) {
+        long now = System.nanoTime();
+        settled.put(
+                replica.shard(), new Settled(fileBytes(replica), budgetBytes, now + RETRY_FACTOR * (now - beganNanos)));
     }
 
     private long fileBytes(ReleasableReplica replica) {
@@ -146,10 +161,11 @@ final class ChurnRelease {
     }
 
     private CompletableFuture<Void> compactAndCheckpoint(ReleasableReplica replica) {
+        long began = System.nanoTime();
         disk.look();
         long pendingBytes = replica.pendingBytes();
         if (pendingBytes == 0 && replica instanceof ReleasableReplica.Ordered) {
-            settled.put(replica.shard(), new Settled(fileBytes(replica), 0));
+            settle(replica, 0, began);
             return DONE;
         } else if (!disk.fitsCheckpoint(replica.upkeep().checkpointCostBytes(pendingBytes))) {
             return DONE;
@@ -161,7 +177,6 @@ final class ChurnRelease {
         long budgetBytes = disk.workingBytes();
         return checkpoint
                 .apply(replica.shard(), replica.schedule())
-                .thenRunAsync(
-                        () -> settled.put(replica.shard(), new Settled(fileBytes(replica), budgetBytes)), background);
+                .thenRunAsync(() -> settle(replica, budgetBytes, began), background);
     }
 }

@@ -3,14 +3,14 @@ package io.quorate.statemachine.shard.lifecycle;
 import java.util.List;
 
 /**
- * Divides a node's budget for the journals of messages, which is a third of its spare space. Each replica has two journals, and all get the
+ * Divides a node's budget for the journals of messages, which is a sixth of its spare space, so that a compaction of them always fits. Each replica has two journals, and all get the
  * same limit. A replica's journals cannot be larger than the replica, so a small one leaves the rest of its share to the others. Pure.
  */
 final class JournalBudget {
     /** Even a full disk keeps this much, so that a shard that goes back by a few seconds loses nothing. */
     static final long LEAST_BYTES = 16 << 20;
 
-    private static final int SPARE_DIVISOR = 3;
+    private static final int SPARE_DIVISOR = 6;
     private static final int JOURNALS_PER_REPLICA = 2;
 
     private JournalBudget() {}

@@ -11,19 +11,19 @@ class JournalBudgetTest {
 
     @Test
     void replicasThatFitIntoTheBudgetHaveNoLimit() {
-        assertThat(JournalBudget.limitBytes(List.of(100 * MIB, 200 * MIB), 900 * MIB))
+        assertThat(JournalBudget.limitBytes(List.of(100 * MIB, 200 * MIB), 1800 * MIB))
                 .isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
-    void theJournalsOfAllReplicasShareAThirdOfTheSpareSpace() {
-        assertThat(JournalBudget.limitBytes(Collections.nCopies(50, 1000 * MIB), 3000 * MIB))
+    void theJournalsOfAllReplicasShareASixthOfTheSpareSpace() {
+        assertThat(JournalBudget.limitBytes(Collections.nCopies(50, 1000 * MIB), 6000 * MIB))
                 .isEqualTo(10 * MIB);
     }
 
     @Test
     void smallReplicasLeaveTheirShareToABusyOne() {
-        assertThat(JournalBudget.limitBytes(List.of(MIB, 5000 * MIB, MIB), 906 * MIB))
+        assertThat(JournalBudget.limitBytes(List.of(MIB, 5000 * MIB, MIB), 1812 * MIB))
                 .isEqualTo(150 * MIB);
     }
 
