@@ -3,7 +3,7 @@ package io.quorate.statemachine.rocksdb;
 import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.resource.HeapShares;
-import java.lang.management.ManagementFactory;
+import io.quorate.wal.resource.MachineMemory;
 
 /**
  * Native memory and threads that all stores of a factory share, so that a process stays within its budget whatever the number
@@ -47,7 +47,8 @@ public record RocksDbMemory(
      */
     public static RocksDbMemory forMachine() {
         return forMachine(
-                machineBytes() - HeapShares.jvmBytes(), Runtime.getRuntime().availableProcessors());
+                MachineMemory.bytes() - HeapShares.jvmBytes(),
+                Runtime.getRuntime().availableProcessors());
     }
 
     /**
@@ -57,7 +58,9 @@ public record RocksDbMemory(
     @Internal
     public static RocksDbMemory forDaemon() {
         return forDaemon(
-                machineBytes(), HeapShares.jvmBytes(), Runtime.getRuntime().availableProcessors());
+                MachineMemory.bytes(),
+                HeapShares.jvmBytes(),
+                Runtime.getRuntime().availableProcessors());
     }
 
     static RocksDbMemory forDaemon(long machineBytes, long heapBytes, int processors) {
@@ -78,19 +81,6 @@ public record RocksDbMemory(
                 least.writeBuffersBytes,
                 least.shardWriteBufferBytes,
                 Math.min(16, processors + 1));
-    }
-
-    /** Returns the container's limit if there is one, and 0 on a runtime that cannot tell. */
-    private static long machineBytes() {
-        try {
-            return ManagementFactory.getOperatingSystemMXBean()
-                            instanceof com.sun.management.OperatingSystemMXBean system
-                    ? system.getTotalMemorySize()
-                    : 0;
-        } catch (LinkageError | InternalError | RuntimeException unknown) {
-            // The runtime may lack the module jdk.management, and some JDKs fail on unusual control groups.
-            return 0;
-        }
     }
 
     /** For a node that serves: 224 MiB, of which 128 MiB for writes. */
