@@ -42,8 +42,7 @@ class ReadmeProgramTest {
         }
         addJar("state-machine/node", "state-machine");
         for (String entry : Build.current().classPath().split(File.pathSeparator)) {
-            if (entry.matches(
-                    ".*/(ratis-|rocksdbjni|slf4j-api|metrics-core|jackson-|zstd-|lz4-|commons-io-)[^/]*\\.jar")) {
+            if (entry.matches(".*/(ratis-|rocksdbjni|slf4j-api|metrics-core|jackson-|zstd-|lz4-)[^/]*\\.jar")) {
                 link(Path.of(entry));
             }
         }

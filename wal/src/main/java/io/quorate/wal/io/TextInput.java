@@ -12,8 +12,6 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import org.apache.commons.io.ByteOrderMark;
-import org.apache.commons.io.function.IOSupplier;
 
 /** Reads the text that users write, whole or by lines: UTF-8, or UTF-16 with a byte order mark. Not thread-safe. */
 public final class TextInput {
@@ -21,6 +19,8 @@ public final class TextInput {
 
     /** Stands for malformed bytes until their line is reached. No valid input yields an unpaired surrogate. */
     private static final int MALFORMED = Character.MAX_LOW_SURROGATE;
+
+    private static final char BYTE_ORDER_MARK = 0xfeff;
 
     /** The input is no text, or a line is too long. */
     public static final class BadLineException extends IOException {
@@ -47,7 +47,7 @@ public final class TextInput {
         this.splitsAtCarriageReturn = splitsAtCarriageReturn;
     }
 
-    /** Waits for no byte beyond a possible mark. BOMInputStream does, and would hold back a short first line of an open pipe. */
+    /** Waits for no byte beyond a possible mark, because that would hold back a short first line of an open pipe. */
     private static Reader reader(InputStream bytes) throws IOException {
         InputStream in = new BufferedInputStream(new FilterInputStream(bytes) {
             @Override
@@ -56,15 +56,15 @@ public final class TextInput {
             }
         });
         in.mark(2);
-        CharsetDecoder decoder = decoderFor(in::read);
+        CharsetDecoder decoder = decoderFor(in);
         in.reset();
         return new InputStreamReader(in, decoder);
     }
 
-    /** @param bytes returns the first bytes in turn, and -1 after the last */
-    private static CharsetDecoder decoderFor(IOSupplier<Integer> bytes) throws IOException {
-        int first = bytes.get();
-        boolean utf16 = first == 0xff && bytes.get() == 0xfe || first == 0xfe && bytes.get() == 0xff;
+    /** Reads at most two bytes. */
+    private static CharsetDecoder decoderFor(InputStream bytes) throws IOException {
+        int first = bytes.read();
+        boolean utf16 = first == 0xff && bytes.read() == 0xfe || first == 0xfe && bytes.read() == 0xff;
         return (utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
                 .newDecoder()
                 .onMalformedInput(CodingErrorAction.REPLACE)
@@ -73,7 +73,7 @@ public final class TextInput {
 
     /** Returns the text without its byte order mark. It refuses nothing, for formats that ignore what surrounds their data. */
     public static String decodeLeniently(byte[] content) throws IOException {
-        CharsetDecoder decoder = decoderFor(new ByteArrayInputStream(content)::read);
+        CharsetDecoder decoder = decoderFor(new ByteArrayInputStream(content));
         return withoutMarks(decoder.decode(ByteBuffer.wrap(content)).toString());
     }
 
@@ -90,7 +90,7 @@ public final class TextInput {
     /** Returns the text without leading byte order marks. */
     public static String withoutMarks(String text) {
         int marks = 0;
-        while (marks < text.length() && text.charAt(marks) == ByteOrderMark.UTF_BOM) {
+        while (marks < text.length() && text.charAt(marks) == BYTE_ORDER_MARK) {
             marks++;
         }
         return text.substring(marks);
