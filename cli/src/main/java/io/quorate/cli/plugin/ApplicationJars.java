@@ -22,12 +22,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The applications that {@link ServiceLoader} finds in users' jars. Each source, a jar or a directory of jars, has a class loader of its
- * own, which prefers Quorate's classes and libraries. Close this after the node.
+ * own, which prefers Quorate's classes and libraries, and reads {@link JarCopies private copies}. Close this after the node.
  */
 public final class ApplicationJars implements Closeable {
     private static final Logger log = LoggerFactory.getLogger(ApplicationJars.class);
 
     private final List<URLClassLoader> loaders = new ArrayList<>();
+    private final List<JarCopies> copies = new ArrayList<>();
 
     /** Where each application comes from, by name. */
     private final Map<String, String> origins = new HashMap<>();
@@ -101,8 +102,7 @@ public final class ApplicationJars implements Closeable {
         }
     }
 
-    private static <T> List<Provider<T>> providers(Class<T> service, Path source, URLClassLoader loader)
-            throws IOException {
+    private <T> List<Provider<T>> providers(Class<T> service, Path source, URLClassLoader loader) throws IOException {
         List<Provider<T>> providers = ServiceLoader.load(service, loader).stream()
                 .filter(provider -> provider.type().getClassLoader() == loader)
                 .toList();
@@ -113,21 +113,21 @@ public final class ApplicationJars implements Closeable {
     }
 
     private URLClassLoader open(Path source) throws IOException {
-        List<URL> urls = new ArrayList<>();
-        for (Path jar : JarFiles.checked(source)) {
-            urls.add(jar.toUri().toURL());
-        }
-        URLClassLoader loader = new URLClassLoader(urls.toArray(URL[]::new), Application.class.getClassLoader());
+        JarCopies jars = JarCopies.of(source);
+        copies.add(jars);
+        URLClassLoader loader = new URLClassLoader(jars.urls(), Application.class.getClassLoader());
         loaders.add(loader);
         return loader;
     }
 
     /** If an old jar is left beside its successor, the class loader silently takes the first of them. */
-    private static void requireOneCopy(Path source, URLClassLoader loader, Class<?> type) throws IOException {
-        List<URL> copies = Collections.list(loader.findResources(type.getName().replace('.', '/') + ".class"));
-        if (copies.size() > 1) {
+    private void requireOneCopy(Path source, URLClassLoader loader, Class<?> type) throws IOException {
+        List<URL> found = Collections.list(loader.findResources(type.getName().replace('.', '/') + ".class"));
+        if (found.size() > 1) {
+            List<String> originals =
+                    found.stream().map(copies.getLast()::original).toList();
             throw new ApplicationJarException(
-                    source, "has " + type.getName() + " in several jars; keep one of " + copies);
+                    source, "has " + type.getName() + " in several jars; keep one of " + originals);
         }
     }
 
@@ -172,8 +172,12 @@ public final class ApplicationJars implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (URLClassLoader loader : loaders) {
-            loader.close();
+        try {
+            for (URLClassLoader loader : loaders) {
+                loader.close();
+            }
+        } finally {
+            copies.forEach(JarCopies::close);
         }
     }
 }

@@ -32,7 +32,7 @@ final class JarFiles {
     private JarFiles() {}
 
     /** Returns the jar itself, or the jars directly inside a directory in the order of their names. */
-    static List<Path> checked(Path source) throws ApplicationJarException {
+    static List<Path> of(Path source) throws ApplicationJarException {
         if (Files.notExists(source)) {
             boolean wildcard = source.toString().contains("*");
             throw new ApplicationJarException(
@@ -43,7 +43,9 @@ final class JarFiles {
             throw new ApplicationJarException(source, "is a directory without jar files");
         }
         for (Path jar : jars) {
-            check(jar);
+            if (!Files.isRegularFile(jar) || !Files.isReadable(jar)) {
+                throw new ApplicationJarException(jar, "is not a file that this user can read");
+            }
         }
         return jars;
     }
@@ -62,12 +64,10 @@ final class JarFiles {
         return name.endsWith(".jar") && !name.startsWith(".");
     }
 
-    private static void check(Path jar) throws ApplicationJarException {
-        if (!Files.isRegularFile(jar) || !Files.isReadable(jar)) {
-            throw new ApplicationJarException(jar, "is not a file that this user can read");
-        }
+    /** Checks the copy that will be loaded, and names the user's jar in a refusal. */
+    static void check(Path jar, Path copy) throws ApplicationJarException {
         int needed;
-        try (ZipFile zip = new ZipFile(jar.toFile())) {
+        try (ZipFile zip = new ZipFile(copy.toFile())) {
             needed = requiredRelease(zip);
         } catch (IOException e) {
             throw new ApplicationJarException(jar, "is damaged or is not a jar: " + e.getMessage(), e);

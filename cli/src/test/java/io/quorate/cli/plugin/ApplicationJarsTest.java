@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,6 +68,62 @@ class ApplicationJarsTest {
         }
         assertRefused(jar, "needs the class Notes$Library");
         assertRefused(library, "provides no application", JarFiles.SERVICE_FILE);
+    }
+
+    private static ClassLoader loaderOf(ApplicationJars jars, String application) {
+        return jars.catalog().create(application).getClass().getClassLoader();
+    }
+
+    private static Path loadedFile(ApplicationJars jars) throws URISyntaxException {
+        Class<?> type = jars.catalog().create("notes").getClass();
+        return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
+    }
+
+    @Test
+    void overwritingAJarOrALibraryOfItsManifestChangesNothingThatIsLoadedLater() throws Exception {
+        Map<String, byte[]> entries = samples.entries("Notes");
+        entries.putAll(samples.classFiles("Notes$Kv"));
+        entries.put(
+                "META-INF/MANIFEST.MF",
+                "Class-Path: lib/my%20library.jar absent.jar notes.jar settings/\n".getBytes(ISO_8859_1));
+        SampleJars.write(jar, entries);
+        Path library = Files.createDirectory(directory.resolve("lib")).resolve("my library.jar");
+        SampleJars.write(library, samples.classFiles("Notes$Library"));
+        Files.writeString(Files.createDirectory(directory.resolve("settings")).resolve("colour"), "red");
+
+        try (ApplicationJars jars = load(jar)) {
+            Files.writeString(jar, "the next build");
+            Files.writeString(library, "the next build");
+
+            ClassLoader loader = loaderOf(jars, "notes");
+            assertThat(loader.loadClass("Notes$Kv").getClassLoader()).isSameAs(loader);
+            assertThat(loader.loadClass("Notes$Library").getClassLoader()).isSameAs(loader);
+            assertThat(loader.getResourceAsStream("colour")).hasContent("red");
+        }
+    }
+
+    @Test
+    void theCopyGoesWithTheNode() throws Exception {
+        Path copy;
+        try (ApplicationJars jars = load(samples.providing(jar, "Notes"))) {
+            copy = loadedFile(jars);
+            assertThat(copy).hasSameBinaryContentAs(jar);
+        }
+        assertThat(copy).doesNotExist();
+        assertThat(jar).exists();
+    }
+
+    @Test
+    void aCleanerOfTemporaryFilesDoesNoHarm() throws Exception {
+        Map<String, byte[]> entries = samples.entries("Notes");
+        entries.put("colour", "red".getBytes(ISO_8859_1));
+        try (ApplicationJars jars = load(SampleJars.write(jar, entries))) {
+            Files.delete(loadedFile(jars));
+
+            try (InputStream resource = loaderOf(jars, "notes").getResourceAsStream("colour")) {
+                assertThat(resource).hasContent("red");
+            }
+        }
     }
 
     @ParameterizedTest
