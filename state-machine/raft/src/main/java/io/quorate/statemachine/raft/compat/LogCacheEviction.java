@@ -3,14 +3,17 @@ package io.quorate.statemachine.raft.compat;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLogIndex;
 import org.apache.ratis.server.raftlog.segmented.CacheInvalidationPolicy;
+import org.apache.ratis.util.AwaitToRun;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps Ratis' log cache near its configured size while a replica has many entries to apply. */
+/** Keeps Ratis' log cache near its configured size while a replica has many entries to apply, and lets the log close during an eviction. */
 public final class LogCacheEviction {
     private static final Logger log = LoggerFactory.getLogger(LogCacheEviction.class);
     private static final String SEGMENTED = "server.raftlog.segmented.";
@@ -30,9 +33,27 @@ public final class LogCacheEviction {
     private static final PrivateMember CACHED = PrivateMember.method("long", CACHE_CLASS, "getCachedSegmentNum");
     private static final PrivateMember LIMIT = PrivateMember.method("int", CACHE_CLASS, "getMaxCachedSegments");
     static final PrivateMember EVICT = PrivateMember.method("void", SEGMENTED + "LogSegment", "evictCache");
+    static final PrivateMember EVICTOR = PrivateMember.field("AwaitToRun", LOG_CLASS, "cacheEviction");
+    private static final PrivateMember IS_FULL = PrivateMember.method("boolean", CACHE_CLASS, "shouldEvict");
+    private static final PrivateMember EVICT_IF_FULL = PrivateMember.method("void", LOG_CLASS, "checkAndEvictCache");
+    static final PrivateMember LOCK =
+            PrivateMember.field("ReentrantReadWriteLock", "server.raftlog.RaftLogBase", "lock");
 
-    static final List<Requirement> REQUIRED =
-            List.of(STATE, RAFT_LOG, CACHE, WORKER, EVICTABLE, LAST_CLOSED, POLICY, CACHED, LIMIT, EVICT);
+    static final List<Requirement> REQUIRED = List.of(
+            STATE,
+            RAFT_LOG,
+            CACHE,
+            WORKER,
+            EVICTABLE,
+            LAST_CLOSED,
+            POLICY,
+            CACHED,
+            LIMIT,
+            EVICT,
+            EVICTOR,
+            IS_FULL,
+            EVICT_IF_FULL,
+            LOCK);
 
     private LogCacheEviction() {}
 
@@ -52,6 +73,39 @@ public final class LogCacheEviction {
         RaftLogIndex evictable = (RaftLogIndex) EVICTABLE.get(WORKER.get(raftLog));
         evictable.updateToMax((long) LAST_CLOSED.invoke(cache), change -> {});
         makeUpMissedEvictions(cache);
+        replaceEvictor(division, raftLog, cache);
+    }
+
+    /**
+     * Ratis closes a log under its write lock, and there interrupts and joins the thread that evicts. That thread may be waiting for the
+     * same lock, and ignores the interrupt, so both would wait forever (RATIS-2719). The new thread gives up when it is interrupted.
+     */
+    private static void replaceEvictor(RaftServer.Division division, Object raftLog, Object cache) {
+        Lock lock = ((ReadWriteLock) LOCK.get(raftLog)).writeLock();
+        Runnable evict = () -> {
+            if ((boolean) IS_FULL.invoke(cache)) {
+                evictUnlessInterrupted(raftLog, lock);
+            }
+        };
+        AwaitToRun original = (AwaitToRun) EVICTOR.get(raftLog);
+        AwaitToRun replacement = new AwaitToRun(division.getMemberId() + "-cacheEviction", evict);
+        EVICTOR.set(raftLog, replacement);
+        replacement.start();
+        original.close();
+    }
+
+    private static void evictUnlessInterrupted(Object raftLog, Lock lock) {
+        try {
+            lock.lockInterruptibly();
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+            return;
+        }
+        try {
+            EVICT_IF_FULL.invoke(raftLog);
+        } finally {
+            lock.unlock();
+        }
     }
 
     static boolean reaches(RaftServer.Division division) {
