@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the logs of all groups of a node within their share of the heap. Their indexes may take half of that, and their caches get the rest.
- * The largest are freed first. The entries that absent members lack may take as much again. Thread-safe.
+ * The largest are freed first, whether or not their entries are applied. The entries that absent members lack may take as much again.
+ * Thread-safe.
  */
 final class LogCacheBudget {
     private static final Logger log = LoggerFactory.getLogger(LogCacheBudget.class);
@@ -59,8 +60,8 @@ final class LogCacheBudget {
             cache.shedBeforeStart();
         }
         purges.put(cache, purge);
-        // After a restart, all groups replay a segment at the same time.
-        long segmentBytes = Math.max(LEAST_SEGMENT_BYTES, budgetBytes / caches.size());
+        // Each group that lags or replays needs one segment in the heap, and the indexes may take half of the budget.
+        long segmentBytes = Math.max(LEAST_SEGMENT_BYTES, budgetBytes / 2 / caches.size());
         caches.forEach(each -> each.limitSegments(segmentBytes));
     }
 

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.raft.compat;
 
 import java.util.List;
-import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.raftlog.RaftLogIndex;
@@ -37,9 +37,11 @@ public final class LogCache {
     private static final PrivateMember BYTES = PrivateMember.method("long", SEGMENT_CLASS, "getTotalCacheSize");
     private static final PrivateMember FIRST = PrivateMember.method("long", SEGMENT_CLASS, "getStartIndex");
     private static final PrivateMember LAST = PrivateMember.method("long", SEGMENT_CLASS, "getEndIndex");
+    private static final PrivateMember HANDED_OVER =
+            PrivateMember.method("long", "StateMachineUpdater", "getLastAppliedIndex");
 
     static final List<Requirement> REQUIRED =
-            List.of(SEGMENT_LIMIT, CLOSED, SEGMENTS, OPEN, ROLL, CLOSE_FILE, BYTES, FIRST, LAST);
+            List.of(SEGMENT_LIMIT, CLOSED, SEGMENTS, OPEN, ROLL, CLOSE_FILE, BYTES, FIRST, LAST, HANDED_OVER);
 
     private final RaftServer.Division division;
     private final RaftLogBase log;
@@ -74,13 +76,36 @@ public final class LogCache {
 
     /** Returns the heap that all cached entries take. */
     public long bytes() {
-        return closedBytes(last -> true) + openBytes();
+        return closedBytes(segment -> true) + openBytes();
     }
 
     /** Returns how much {@link #shed} can free now or soon. */
     public long spareBytes() {
-        long applied = applied();
-        return closedBytes(last -> last <= applied) + (isWorthClosing(applied) ? openBytes() : 0);
+        return closedBytes(spareSegments()) + (isWorthClosing() ? openBytes() : 0);
+    }
+
+    /**
+     * Selects the closed segments that need not be cached: all committed ones, except the one from which the apply thread reads. So a
+     * replica holds no more when it lags. The last committed entry must be in a later segment, unless it is applied, because until then a
+     * truncation may still have to rename the segment's file.
+     */
+    private Predicate<Object> spareSegments() {
+        if (!division.getInfo().getLifeCycleState().isRunning()) {
+            return segment -> false;
+        }
+        long settled = settled();
+        long next = (long) HANDED_OVER.invoke(UpdaterSignal.updaterOf(division)) + 1;
+        return segment -> {
+            long last = (long) LAST.invoke(segment);
+            return last <= settled && (last < next || (long) FIRST.invoke(segment) > next);
+        };
+    }
+
+    /** Returns the index up to which segments may be freed; -1 if the group is not running. */
+    private long settled() {
+        return division.getInfo().getLifeCycleState().isRunning()
+                ? Math.max(applied(), log.getLastCommittedIndex() - 1)
+                : -1;
     }
 
     private long applied() {
@@ -89,10 +114,10 @@ public final class LogCache {
                 : -1;
     }
 
-    private long closedBytes(LongPredicate byLastIndex) {
+    private long closedBytes(Predicate<Object> selected) {
         long sum = 0;
         for (Object segment : closed) {
-            sum += byLastIndex.test((long) LAST.invoke(segment)) ? heapBytes(segment) : 0;
+            sum += selected.test(segment) ? heapBytes(segment) : 0;
         }
         return sum;
     }
@@ -158,9 +183,11 @@ public final class LogCache {
         });
     }
 
-    private boolean isWorthClosing(long applied) {
+    private boolean isWorthClosing() {
         Object open = OPEN.get(cache);
-        return open != null && (long) BYTES.invoke(open) >= LEAST_CLOSED_BYTES && (long) FIRST.invoke(open) <= applied;
+        return open != null
+                && (long) BYTES.invoke(open) >= LEAST_CLOSED_BYTES
+                && (long) FIRST.invoke(open) <= settled();
     }
 
     /** Frees all closed segments. Must be called before the group starts. */
@@ -169,11 +196,11 @@ public final class LogCache {
     }
 
     /**
-     * Frees the applied segments, and closes the open one, so that a later call can free it. The next append begins a new segment, as after
+     * Frees the spare segments, and closes the open one, so that a later call can free it. The next append begins a new segment, as after
      * a truncation. It blocks while the log's queue is full.
      */
     public void shed() {
-        whileOpen(() -> shedUpTo(applied()));
+        whileOpen(this::shedSpare);
     }
 
     private void whileOpen(Runnable change) {
@@ -190,14 +217,15 @@ public final class LogCache {
         }
     }
 
-    private void shedUpTo(long applied) {
+    private void shedSpare() {
+        Predicate<Object> spare = spareSegments();
         long readable = ((RaftLogIndex) LogCacheEviction.EVICTABLE.get(worker)).get();
         for (Object segment : closed) {
-            if ((long) LAST.invoke(segment) <= Math.min(applied, readable)) {
+            if ((long) LAST.invoke(segment) <= readable && spare.test(segment)) {
                 LogCacheEviction.EVICT.invoke(segment);
             }
         }
-        if (isWorthClosing(applied)) {
+        if (isWorthClosing()) {
             closeSegment();
         }
     }

@@ -26,9 +26,13 @@ public final class UpdaterSignal {
 
     private UpdaterSignal() {}
 
+    static Object updaterOf(RaftServer.Division division) {
+        return ((Supplier<?>) UPDATER.get(STATE.get(division))).get();
+    }
+
     /** Has the thread of this group wait for a {@link StickySignal}; a no-op if it does. */
     public static void replace(RaftServer.Division division) {
-        Object updater = ((Supplier<?>) UPDATER.get(STATE.get(division))).get();
+        Object updater = updaterOf(division);
         if (!(SIGNAL.get(updater) instanceof StickySignal)) {
             StickySignal sticky = new StickySignal(updater, LOOK);
             SIGNAL.set(updater, sticky);

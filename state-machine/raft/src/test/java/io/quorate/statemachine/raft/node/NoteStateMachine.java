@@ -44,12 +44,18 @@ public final class NoteStateMachine extends BaseStateMachine {
     private final Optional<NodeSync> sync;
     private final List<String> notes = new CopyOnWriteArrayList<>();
     private final SimpleStateMachineStorage snapshots = new SimpleStateMachineStorage();
+    private volatile CompletableFuture<Void> resume = CompletableFuture.completedFuture(null);
     private volatile GroupSync groupSync;
     private volatile LogDirectorySync directorySync;
     private volatile SnapshotInstallSync installSync;
 
     public NoteStateMachine(Optional<NodeSync> sync) {
         this.sync = sync;
+    }
+
+    /** Blocks the apply thread at its next entry, until the future completes. */
+    public void stallUntil(CompletableFuture<Void> resumed) {
+        resume = resumed;
     }
 
     public List<String> notes() {
@@ -117,6 +123,7 @@ public final class NoteStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        resume.join();
         LogEntryProto entry = transaction.getLogEntry();
         notes.add(entry.getStateMachineLogEntry().getLogData().toStringUtf8());
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
