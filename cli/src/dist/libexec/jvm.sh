@@ -16,7 +16,7 @@ die() {
     exit "$status"
 }
 
-# Sets $java and its $home, and refuses a version that is too old.
+# Sets $java, its $home and the option $mutation, and refuses a version that is too old.
 find_java() {
     if [ -n "${JAVA_HOME:-}" ]; then
         java=$JAVA_HOME/bin/java
@@ -37,6 +37,9 @@ find_java() {
     major=${major%%[!0-9]*}
     [ -n "$major" ] || die 2 "$java does not tell its version: Java 25 or newer is needed"
     [ "$major" -ge 25 ] || die 2 "$java is Java $version: 25 or newer is needed, set JAVA_HOME to one"
+    # Quorate replaces final fields of Ratis. Java 26 warns of that without this option, which Java 25 does not know.
+    mutation=
+    [ "$major" -lt 26 ] || mutation=--enable-final-field-mutation=ALL-UNNAMED
 }
 
 # Without these options, Java warns about RocksDB and Ratis' network library at each start. An AOT cache must be made with them.
@@ -103,9 +106,29 @@ watch_steps() {
     kill -9 "$1"
 }
 
+# Prints a checksum of the jars of the installation $1, which is the same for a copy of it. The end of a jar lists the checksums of its
+# entries, so the rest need not be read.
+jar_content() (
+    set +f
+    cd "$1" && tail -c 524288 quorate.jar lib/*.jar 2>/dev/null | cksum
+)
+
+# Prints a checksum of the inodes of those jars, which is quicker to get, and changes with each write. It fails where stat has no -c.
+jar_inodes() (
+    set +f
+    cd "$1" && inodes=$(TZ=UTC0 stat -L -c '%n %i %s %z' quorate.jar lib/*.jar 2>/dev/null) && echo "$inodes" | cksum
+)
+
+# Succeeds if the jars of the installation $1 are those that its archive was made from. The JVM cannot be trusted with that: it compares
+# modification times, which are the same in all builds, and Java 25.0.0 to 25.0.3 compare nothing for an AOT cache (JDK-8377932).
+stamp_fits() {
+    [ -r "$1/quorate.stamp" ] && { read -r content && read -r inodes; } <"$1/quorate.stamp" || return 1
+    [ "$inodes" = "$(jar_inodes "$1")" ] || [ "$content" = "$(jar_content "$1")" ]
+}
+
 # Runs a small cluster from the installation $1, and writes the classes that it loads to the file $archive in it: quorate.aot (an AOT
-# cache, which also holds profiles for the compilers), or on request quorate.jsa (class data sharing).
-# Progress goes to descriptor 3. The file is replaced by a rename, because running nodes have it mapped.
+# cache, which also holds profiles for the compilers), or on request quorate.jsa (class data sharing). It also writes
+# quorate.stamp. Progress goes to descriptor 3. The archive is replaced by a rename, because running nodes have it mapped.
 archive_classes() {
     installation=$1
     scratch=$installation/rehearsal
@@ -121,19 +144,27 @@ archive_classes() {
     fi
     rm -rf "$scratch"
     mkdir "$scratch" && touch "$scratch/steps" || return
+    inodes=$(jar_inodes "$installation") || inodes=unknown
+    printf '%s\n' "$(jar_content "$installation")" "$inodes" >"$scratch/quorate.stamp" || return
     # The user's credentials are for another cluster.
     # shellcheck disable=SC2086 # several options are meant to be split
     env -u QUORATE_TLS_CA -u QUORATE_TLS_CERT -u QUORATE_TLS_KEY -u QUORATE_TOKEN -u QUORATE_TOKEN_FILE \
-        "$java" "$@" $access -Xlog:disable \
+        "$java" "$@" $access $mutation -Xlog:disable \
         -cp "$installation/quorate.jar" io.quorate.cli.rehearsal.Rehearsal "$scratch/nodes" </dev/null >>"$scratch/steps" &
     rehearsal=$!
     watch_steps $rehearsal "$scratch/steps" &
     wait $rehearsal && [ -s "$scratch/$archive" ] && rm -f "$installation/quorate.jsa" "$installation/quorate.aot" &&
-        mv "$scratch/$archive" "$installation/$archive" && status=0 || status=$?
+        mv "$scratch/quorate.stamp" "$installation/" && mv "$scratch/$archive" "$installation/$archive" && status=0 || status=$?
     rehearsal=
     cat "$scratch/steps"
     rm -rf "$scratch"
     return "$status"
+}
+
+# Fails, and tells the operator of a node that the archive $1 is left out. Other commands stay silent, because scripts read their output.
+report_stale() {
+    [ "$command" != node ] || printf 'quorate: %s does not fit the jars and is ignored; run quorate-optimize again\n' "$1" >&2
+    return 1
 }
 
 # Succeeds if the installation $1 has an AOT cache that this JVM may be given. The JVM would refuse to start with both that cache and
@@ -142,7 +173,8 @@ has_aot_cache() {
     case $user_options in
         *-Xshare:* | *SharedArchive* | *ArchiveClasses* | *ClassList* | *-XX:AOT*) return 1 ;;
     esac
-    ! names_option_file "$user_options" && [ -s "$1/quorate.aot" ]
+    ! names_option_file "$user_options" && [ -s "$1/quorate.aot" ] || return 1
+    stamp_fits "$1" || report_stale "$1/quorate.aot"
 }
 
 # Succeeds if the installation $1 has a class archive, and the user has not set up class data sharing in another way.
@@ -150,7 +182,8 @@ has_class_archive() {
     case $user_options in
         *-Xshare:o* | *SharedArchive* | *ArchiveClasses* | *-XX:AOT*) return 1 ;;
     esac
-    [ -s "$1/quorate.jsa" ]
+    [ -s "$1/quorate.jsa" ] || return 1
+    [ ! -e "$1/quorate.stamp" ] || stamp_fits "$1" || report_stale "$1/quorate.jsa"
 }
 
 # Sets $quiet to the options that silence the JVM's log tags in $1, and that keep the logs which the user has asked for.
@@ -195,5 +228,5 @@ launch() {
     # glibc makes up to eight arenas per core, and each keeps the freed RocksDB memtables of its own threads.
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-4}"
     export QUORATE_HOME="${root:?}"
-    exec "$java" $access "$@"
+    exec "$java" $access $mutation "$@"
 }

@@ -36,6 +36,10 @@ public record JavaProcessSpec(
     private static final List<String> ACCESS =
             List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
 
+    /** Quorate replaces final fields of Ratis. Java 26 warns of that without this option, which Java 25 does not know. */
+    private static final List<String> FINAL_FIELDS =
+            Runtime.version().feature() < 26 ? List.of() : List.of("--enable-final-field-mutation=ALL-UNNAMED");
+
     /** The user's log options are left out: a child would replace their files. */
     private static final List<String> INHERITED =
             List.of(ARCHIVE, AOT_CACHE, "-Xshare:", "-Xlog:disable", "-Xlog:all=error:stderr", "-Xlog:cds*=off");
@@ -94,6 +98,7 @@ public record JavaProcessSpec(
         List<String> command = new ArrayList<>(launcher);
         command.add(System.getProperty("java.home") + File.separator + "bin" + File.separator + "java");
         command.addAll(ACCESS);
+        command.addAll(FINAL_FIELDS);
         command.addAll(inherited(ManagementFactory.getRuntimeMXBean().getInputArguments()));
         command.addAll(jvmArgs);
         command.add("-cp");

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -334,16 +335,7 @@ class LauncherTest {
 
     @Test
     void javaGetsAnAotCacheWhereItCanStartWithOne() throws Exception {
-        Path home = temp.toRealPath().resolve("unpacked");
-        run(Path.of("cp"), "-R", Path.of("src/dist").toAbsolutePath().toString(), home.toString());
-        Path bin = Files.createDirectories(temp.resolve("recording jre/bin"));
-        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"25.0.3\"\n");
-        executable(Files.writeString(bin.resolve("java"), """
-                #!/bin/sh
-                echo "$@"
-                case $1 in -XX:AOTCacheOutput=* | -XX:ArchiveClassesAtExit=*) echo "$@" >"${1#*=}" ;; esac
-                """));
-        environment.put("JAVA_HOME", bin.getParent().toString());
+        Path home = distributionOn("25.0.3");
         Path quorate = home.resolve("bin/quorate");
         String cache = "-XX:AOTCache=" + home.resolve("quorate.aot");
         assertThat(run(quorate, "node").out()).doesNotContain(cache);
@@ -363,6 +355,57 @@ class LauncherTest {
         environment.put("QUORATE_ARCHIVE", "classes");
         run(home.resolve("bin/quorate-optimize"));
         assertThat(run(quorate, "node").out()).contains("SharedArchiveFile").doesNotContain(cache);
+    }
+
+    /** Returns a distribution with two jars, whose Java only prints its arguments and writes the archive that it is asked for. */
+    private Path distributionOn(String javaVersion) throws Exception {
+        Path home = temp.toRealPath().resolve("unpacked");
+        run(Path.of("cp"), "-R", Path.of("src/dist").toAbsolutePath().toString(), home.toString());
+        Files.writeString(home.resolve("quorate.jar"), "main");
+        Files.writeString(Files.createDirectory(home.resolve("lib")).resolve("library.jar"), "old");
+        Path bin = Files.createDirectories(temp.resolve("recording jre/bin"));
+        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"" + javaVersion + "\"\n");
+        executable(Files.writeString(bin.resolve("java"), """
+                #!/bin/sh
+                echo "$@"
+                case $1 in -XX:AOTCacheOutput=* | -XX:ArchiveClassesAtExit=*) echo "$@" >"${1#*=}" ;; esac
+                """));
+        environment.put("JAVA_HOME", bin.getParent().toString());
+        return home;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"yes, -XX:AOTCache=", "classes, -XX:SharedArchiveFile="})
+    void anArchiveIsLeftOutOnceAJarHasChangedButServesACopy(String kind, String option) throws Exception {
+        Path home = distributionOn("25.0.3");
+        environment.put("QUORATE_ARCHIVE", kind);
+        run(home.resolve("bin/quorate-optimize"));
+        Path quorate = home.resolve("bin/quorate");
+        assertThat(run(quorate, "node").out()).contains(option).doesNotContain("final-field");
+        Path copy = home.resolveSibling("a copy");
+        run(Path.of("cp"), "-R", home.toString(), copy.toString());
+        assertThat(run(copy.resolve("bin/quorate"), "node").out()).contains(option);
+
+        Path jar = home.resolve("lib/library.jar");
+        FileTime ofEveryBuild = Files.getLastModifiedTime(jar);
+        Files.setLastModifiedTime(Files.writeString(jar, "new"), ofEveryBuild);
+        CommandRun node = run(quorate, "node");
+        assertThat(node.out()).contains("-jar").doesNotContain(option);
+        assertThat(node.err()).contains("does not fit the jars", "quorate-optimize");
+        assertThat(run(quorate, "status").err()).isEmpty();
+
+        run(home.resolve("bin/quorate-optimize"));
+        assertThat(run(quorate, "node").out()).contains(option);
+    }
+
+    @Test
+    void java26MayWriteFinalFieldsWhenItRecordsAndWhenItRuns() throws Exception {
+        Path home = distributionOn("26.0.1");
+        run(home.resolve("bin/quorate-optimize"));
+
+        String option = "--enable-final-field-mutation=ALL-UNNAMED";
+        assertThat(home.resolve("quorate.aot")).content().contains(option);
+        assertThat(run(home.resolve("bin/quorate"), "node").out()).contains(option);
     }
 
     @Test

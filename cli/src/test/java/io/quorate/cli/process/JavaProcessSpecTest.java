@@ -17,13 +17,18 @@ class JavaProcessSpecTest {
                 .command();
 
         assertThat(command.get(0)).endsWith("java");
-        assertThat(command.subList(1, 5))
-                .containsExactly(
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
+        assertThat(command.subList(1, 3))
+                .containsExactly("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+        assertThat(command.contains("--enable-final-field-mutation=ALL-UNNAMED"))
+                .isEqualTo(Runtime.version().feature() >= 26);
+        assertThat(command)
+                .endsWith(
                         "-Xmx64m",
-                        "-cp");
-        assertThat(command.subList(6, command.size())).containsExactly(ObedientChild.class.getName(), "a", "b");
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        ObedientChild.class.getName(),
+                        "a",
+                        "b");
     }
 
     @Test

@@ -86,7 +86,10 @@ final class PrivateMember implements Requirement {
         try {
             ((Field) found()).set(target, value);
         } catch (IllegalAccessException e) {
-            throw new IllegalStateException("cannot write Ratis' " + description, e);
+            throw new IllegalStateException(
+                    "cannot write Ratis' " + description
+                            + "; from Java 26 on, start the JVM with --enable-final-field-mutation=ALL-UNNAMED",
+                    e);
         }
     }
 
