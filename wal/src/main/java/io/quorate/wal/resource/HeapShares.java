@@ -20,6 +20,8 @@ public record HeapShares(long totalBytes) {
         PAXOS_ENTRIES(8),
         /** The indexes of the Paxos logs that are kept for absent members. */
         ABSENCE_LOGS(16),
+        /** The applied entries that wait for listeners, or for the log that slots keep. See {@link BacklogRoom}. */
+        BACKLOGS(8),
         /** The large records that the event loops of gossip replicas have decoded. */
         GOSSIP_RECORDS(4),
         /** The ranges of log that gossip replicas exchange to catch up. Each has several copies on its way. */

@@ -35,6 +35,7 @@ final class ListenerModule implements NodeModule {
         }
         thread = new ListenerThread(self, shard, queue, node.threads(), () -> {});
         host = Optional.of(node.shards());
+        queue.countIn(node.shards().backlogs());
         node.shards().listenersOf(shard).add(queue);
         thread.start();
     }

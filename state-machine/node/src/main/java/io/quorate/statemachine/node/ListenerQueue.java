@@ -6,6 +6,7 @@ import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.resource.BacklogRoom;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +17,6 @@ import java.util.Queue;
  * of leadership overtakes the waiting entries, and a gain follows those that were applied before it. Thread-safe.
  */
 final class ListenerQueue implements ReplicaFeed.Sink {
-    private static final long MAX_BYTES = 16 << 20;
     private static final int ENTRY_OVERHEAD_BYTES = 200;
 
     /** Every replica of a node may have a queue for a moment that no listener will need. */
@@ -36,7 +36,8 @@ final class ListenerQueue implements ReplicaFeed.Sink {
     };
 
     private ShardListener listener;
-    private long maxBytes = MAX_BYTES;
+    private long maxBytes = BacklogRoom.MAX_QUEUE_BYTES;
+    private Optional<BacklogRoom.Account> account = Optional.empty();
     private final Queue<ReplicaFeed.Applied> entries = new ArrayDeque<>();
     private long bytes;
     private Optional<ReplicaFeed> source = Optional.empty();
@@ -64,7 +65,22 @@ final class ListenerQueue implements ReplicaFeed.Sink {
     }
 
     synchronized void allowFullSize() {
-        maxBytes = MAX_BYTES;
+        maxBytes = BacklogRoom.MAX_QUEUE_BYTES;
+    }
+
+    /** Counts the waiting entries against the room that all queues of the node share. */
+    synchronized void countIn(BacklogRoom room) {
+        account = Optional.of(room.newAccount());
+        setBytes(bytes);
+    }
+
+    private void setBytes(long now) {
+        bytes = now;
+        account.ifPresent(own -> own.set(now));
+    }
+
+    private boolean hasRoomFor(long total) {
+        return total <= maxBytes && (account.isEmpty() || account.get().allows(total));
     }
 
     /** Sets the listener, before the first {@link #take}. */
@@ -73,6 +89,7 @@ final class ListenerQueue implements ReplicaFeed.Sink {
         if (!(chosen instanceof ShardListener.OfEntries)) {
             gap = Optional.empty();
             entries.clear();
+            setBytes(0);
         }
     }
 
@@ -83,7 +100,7 @@ final class ListenerQueue implements ReplicaFeed.Sink {
      */
     synchronized void continueAfter(Lsn fork, boolean heard) {
         while (!entries.isEmpty() && entries.peek().entry().lsn().compareTo(fork) <= 0) {
-            bytes -= sizeOf(entries.remove());
+            setBytes(bytes - sizeOf(entries.remove()));
         }
         position = Math.max(position, fork.value());
         gap = gap.filter(after -> after.compareTo(fork) > 0).or(() -> heard ? Optional.empty() : Optional.of(fork));
@@ -122,11 +139,11 @@ final class ListenerQueue implements ReplicaFeed.Sink {
         for (ReplicaFeed.Applied next : applied) {
             long lsn = next.entry().lsn().value();
             if (lsn > position && lsn <= upTo) {
-                if (bytes + sizeOf(next) > maxBytes && !entries.isEmpty()) {
+                if (!entries.isEmpty() && !hasRoomFor(bytes + sizeOf(next))) {
                     resumeAfter(position);
                 }
                 entries.add(next);
-                bytes += sizeOf(next);
+                setBytes(bytes + sizeOf(next));
                 position = lsn;
             }
         }
@@ -138,7 +155,7 @@ final class ListenerQueue implements ReplicaFeed.Sink {
 
     private void resumeAfter(long lsn) {
         entries.clear();
-        bytes = 0;
+        setBytes(0);
         position = lsn;
         gap = Optional.of(new Lsn(lsn));
     }
@@ -163,6 +180,7 @@ final class ListenerQueue implements ReplicaFeed.Sink {
         finish();
         gap = Optional.empty();
         entries.clear();
+        setBytes(0);
     }
 
     /** Waits for the next call of the listener; empty after the last one. */
@@ -196,7 +214,7 @@ final class ListenerQueue implements ReplicaFeed.Sink {
             return Optional.empty();
         }
         ReplicaFeed.Applied next = entries.remove();
-        bytes -= sizeOf(next);
+        setBytes(bytes - sizeOf(next));
         return Optional.of(() -> ((ShardListener.OfEntries) listener).applied(next.entry(), next.result()));
     }
 }

@@ -153,6 +153,7 @@ final class RouteListenerModule implements NodeModule, RouteFollower.Host {
     @Override
     public void start(ShardId shard, ListenerQueue queue) {
         ModuleContext node = context.orElseThrow();
+        queue.countIn(node.shards().backlogs());
         ListenerThread thread =
                 new ListenerThread(node.self().node(), shard, queue, node.threads(), () -> create(shard, queue));
         thread.start();

@@ -11,6 +11,8 @@ import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.resource.BacklogRoom;
+import io.quorate.wal.resource.HeapShares;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +88,24 @@ class ListenerQueueTest implements ShardListener.OfEntries {
         assertThat(drain()).containsExactly("gap 9", "entry 10");
         queue.applied(new ReplicaFeed(), 0, entries(0, 1), 1);
         assertThat(drain()).containsExactly("gap 0", "entry 1");
+    }
+
+    @Test
+    void theListenersOfANodeShareItsRoomAndOneThatKeepsUpHasNoGap() {
+        BacklogRoom room = new BacklogRoom(new HeapShares(32 << 20));
+        ListenerQueue stalled = new ListenerQueue(this);
+        stalled.countIn(room);
+        queue.countIn(room);
+        stalled.applied(replica, 0, entries(1_040_000, 1, 2, 3, 4), 4);
+
+        queue.applied(replica, 0, entries(100_000, 1, 2), 2);
+        assertThat(drain()).containsExactly("entry 1", "entry 2");
+        queue.applied(replica, 2, entries(1 << 20, 3, 4), 4);
+        assertThat(drain()).containsExactly("gap 3", "entry 4");
+
+        stalled.close();
+        queue.applied(replica, 4, entries(1 << 20, 5, 6, 7), 7);
+        assertThat(drain()).containsExactly("entry 5", "entry 6", "entry 7");
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.TransferBudget;
+import io.quorate.wal.resource.BacklogRoom;
 import io.quorate.wal.resource.HeapShares;
 import io.quorate.wal.resource.WatchRoom;
 import java.util.UUID;
@@ -30,6 +31,7 @@ record HostResources(
         EngineTransport transport,
         TransferBudget transfers,
         HeapShares heap,
+        BacklogRoom backlogs,
         WatchRoom watchers) {
 
     PeerId self() {

@@ -41,6 +41,7 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
                         node.executors().journals()),
                 others,
                 node.executors().journals(),
+                host.backlogs(),
                 () -> node.reopen().accept(group));
         ReplicaStores stores = checks.storesOf(descriptor);
         AppliedState state = new AppliedState(

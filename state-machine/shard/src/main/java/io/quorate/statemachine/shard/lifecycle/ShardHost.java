@@ -35,6 +35,7 @@ import io.quorate.wal.engine.ReplicaStore;
 import io.quorate.wal.engine.Ticker;
 import io.quorate.wal.engine.TransferBudget;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.resource.BacklogRoom;
 import io.quorate.wal.resource.HeapShares;
 import io.quorate.wal.resource.WatchRoom;
 import java.io.IOException;
@@ -104,6 +105,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 connections.transport(),
                 transfers,
                 heap,
+                new BacklogRoom(heap),
                 new WatchRoom(heap));
         this.idleTimes = new IdleTimeFile(directory.idleTimes());
         this.comparisons = new ReplicaComparisons(
@@ -185,6 +187,11 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     public IdleStores idleStores() {
         return resources.idleStores();
+    }
+
+    /** Returns the heap that the queues of all listeners share. */
+    public BacklogRoom backlogs() {
+        return resources.backlogs();
     }
 
     /** Returns the mutable list of a shard's listeners, which outlives its replicas. */

@@ -4,6 +4,7 @@ import io.quorate.statemachine.client.concurrent.SerialWork;
 import io.quorate.statemachine.store.apply.SlotJournal;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.resource.BacklogRoom;
 import io.quorate.wal.slot.SlotNeed;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,15 +25,14 @@ import org.slf4j.LoggerFactory;
  * has it. So a restart, which begins at a checkpoint and applies what follows again, misses nothing. Nothing is removed that a published
  * checkpoint may still ask for.
  *
- * <p>Entries are written behind the store, one thing at a time ({@link SerialWork}). Who applies waits only where the disk is behind by {@link
- * #MOST_QUEUED_BYTES}. Entries that are missing, since the replica received a snapshot or was let in later, come from other members; what
+ * <p>Entries are written behind the store, one thing at a time ({@link SerialWork}). Who applies waits only where the disk is behind by more than
+ * {@link BacklogRoom} allows. Entries that are missing, since the replica received a snapshot or was let in later, come from other members; what
  * is applied meanwhile is queued, and dropped and fetched likewise where it is too much.
  *
  * <p>Thread-safe. Files change under {@link #segments}' monitor, everything else under this one's, which is taken second.
  */
 public final class CommittedLog implements SlotJournal, SerialWork.Source {
     private static final Logger log = LoggerFactory.getLogger(CommittedLog.class);
-    private static final long MOST_QUEUED_BYTES = 16 << 20;
     private static final long LOOK_AGAIN_MILLIS = 100;
     /** For the disk to take what was queued before a checkpoint. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -51,7 +51,7 @@ public final class CommittedLog implements SlotJournal, SerialWork.Source {
     /** Last entry that the replica has applied. */
     private long applied;
     /** Up to the last applied one; some may be in the files already. */
-    private final EntryQueue queue = new EntryQueue();
+    private final EntryQueue queue;
     /** Last entry that is being written just now; 0 while none is. */
     private long writing;
     /** Where a restart would begin; and where it would, once the checkpoint is published that is being made. */
@@ -81,7 +81,9 @@ public final class CommittedLog implements SlotJournal, SerialWork.Source {
      * @param executor for writing
      * @param replay has the shard opened anew, so that it applies again what follows its last checkpoint
      */
-    public CommittedLog(SlotSegments segments, MissingEntries members, Executor executor, Runnable replay) {
+    public CommittedLog(
+            SlotSegments segments, MissingEntries members, Executor executor, BacklogRoom room, Runnable replay) {
+        this.queue = new EntryQueue(room);
         this.segments = segments;
         this.name = segments.shard().value();
         this.members = members;
@@ -145,7 +147,7 @@ public final class CommittedLog implements SlotJournal, SerialWork.Source {
         if (need.isPresent() || segments.last().isPresent()) {
             work.wake();
         }
-        while (queue.bytes() > MOST_QUEUED_BYTES) {
+        while (queue.isTooLong()) {
             if (closed || letGo.getAsBoolean() || !isAttached()) {
                 queue.clear(); // a restart applies it again; or it has to be fetched with what is missing before it
             } else if (!pause()) {
@@ -426,6 +428,7 @@ public final class CommittedLog implements SlotJournal, SerialWork.Source {
     public void close() {
         synchronized (this) {
             closed = true;
+            queue.close();
             notifyAll();
         }
         synchronized (segments) {

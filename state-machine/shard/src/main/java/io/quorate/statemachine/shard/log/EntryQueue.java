@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.log;
 
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.resource.BacklogRoom;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,12 +12,18 @@ final class EntryQueue {
 
     private List<LogEntry> entries = new ArrayList<>();
     private long bytes;
+    private final BacklogRoom.Account account;
+
+    EntryQueue(BacklogRoom room) {
+        this.account = room.newAccount();
+    }
 
     void add(List<LogEntry> more) {
         entries.addAll(more);
         for (LogEntry entry : more) {
             bytes += OBJECT_BYTES + entry.record().length();
         }
+        account.set(bytes);
     }
 
     /** All of them, which are gone then. */
@@ -29,14 +36,20 @@ final class EntryQueue {
     void clear() {
         entries = new ArrayList<>();
         bytes = 0;
+        account.set(0);
+    }
+
+    /** Gives its room back to the node. */
+    void close() {
+        account.close();
     }
 
     boolean isEmpty() {
         return entries.isEmpty();
     }
 
-    long bytes() {
-        return bytes;
+    boolean isTooLong() {
+        return !account.allows(bytes);
     }
 
     /** LSN of the first one, or what is given if there is none. */

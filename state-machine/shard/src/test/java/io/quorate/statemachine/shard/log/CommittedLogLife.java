@@ -6,6 +6,8 @@ import io.quorate.wal.io.SimulatedDisk;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.SliceLimits;
+import io.quorate.wal.resource.BacklogRoom;
+import io.quorate.wal.resource.HeapShares;
 import io.quorate.wal.segment.LogLimits;
 import io.quorate.wal.slot.SlotNeed;
 import java.io.IOException;
@@ -50,7 +52,7 @@ final class CommittedLogLife {
     void run(int steps) throws IOException {
         answers.clear();
         SlotSegments segments = new SlotSegments(new SimulatedSpans(disk), SMALL, CommittedLogTest.IDENTITY, NOBODY);
-        log = new CommittedLog(segments, this::ask, NOBODY, () -> {});
+        log = new CommittedLog(segments, this::ask, NOBODY, new BacklogRoom(HeapShares.ofJvm()), () -> {});
         open();
         try {
             for (int i = 0; i < steps && disk.hasPower(); i++) {

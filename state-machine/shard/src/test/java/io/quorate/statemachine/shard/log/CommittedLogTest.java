@@ -14,6 +14,8 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.SliceLimits;
+import io.quorate.wal.resource.BacklogRoom;
+import io.quorate.wal.resource.HeapShares;
 import io.quorate.wal.segment.LogIdentity;
 import io.quorate.wal.segment.LogLimits;
 import io.quorate.wal.slot.SlotNeed;
@@ -53,6 +55,8 @@ class CommittedLogTest {
 
     private final AtomicInteger replays = new AtomicInteger();
 
+    private final BacklogRoom room = new BacklogRoom(new HeapShares(64 << 20));
+
     private CommittedLog log;
 
     /** As a process that was killed and starts again: the last one is not closed. */
@@ -61,6 +65,7 @@ class CommittedLogTest {
                 SlotSegments.onDisk(directory.resolve("committed"), IDENTITY, executor),
                 this::readFromOther,
                 executor,
+                room,
                 replays::incrementAndGet);
         log.opened(new Lsn(checkpoint), need);
     }
@@ -150,6 +155,7 @@ class CommittedLogTest {
                 new SlotSegments(new SimulatedSpans(disk), limits, IDENTITY, nobody),
                 this::readFromOther,
                 nobody,
+                room,
                 () -> {});
         log.opened(Lsn.ZERO, need(0, 1));
         commit(1, 1, need(0, 1));
@@ -167,6 +173,23 @@ class CommittedLogTest {
         assertThat(disk.directory("0").syncs()).isEqualTo(syncs);
         log.makeDurable(new Lsn(50));
         assertThat(disk.directory("0").syncs()).isEqualTo(syncs + 1);
+    }
+
+    @Test
+    void entriesThatWaitForMissingOnesCountAgainstTheNodesRoomUntilTheLogCloses() {
+        BacklogRoom.Account anotherShard = room.newAccount();
+        begin(10, need(0, 1));
+
+        commit(11, 20, need(0, 1));
+        assertThat(anotherShard.allows(8 << 20)).isFalse();
+        commit(21, 50_000, need(0, 1));
+        assertThat(anotherShard.allows(8 << 20))
+                .as("10 MiB exceed the room, and are fetched later")
+                .isTrue();
+
+        commit(50_001, 50_010, need(0, 1));
+        log.close();
+        assertThat(anotherShard.allows(8 << 20)).isTrue();
     }
 
     @Test
