@@ -23,6 +23,7 @@ public final class StartCheck {
         if (found.dataDirectory(config.dataDirectory(), config.node(), config.diskReserveBytes())) {
             applications.map(NodeDaemon::withLedger).ifPresent(all -> found.storedShards(config.dataDirectory(), all));
         }
+        found.aotCache();
         found.ratis();
         found.nativeLibrary();
         config.tls().ifPresent(files -> {

@@ -83,6 +83,7 @@ import io.quorate.topology.api.Stable;
 import io.quorate.wal.engine.ContextLoader;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.io.AotCache;
 import io.quorate.wal.io.Cleanup;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.membership.MembershipService;
@@ -260,6 +261,7 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     QuorateNode(NodeConfig config, HostOpening opening, NodeExtras extras, Closeable own) throws IOException {
+        AotCache.check();
         RatisCompatibility.checkForNode();
         Library.checkForNode(config.tls().isPresent());
         if (!extras.allowAnybody()) {

@@ -26,6 +26,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
+import io.quorate.wal.io.AotCache;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -124,11 +125,12 @@ public final class QuorateStateMachine extends RatisStateMachineAdapter {
      * @param failures is told which group to close because its disk fails
      * @return for the state machines of this server
      * @throws IOException if a log is damaged, or a server has it open; names the file. Also if the Ratis on the class path lacks
-     *     what the state machine relies on
+     *     what the state machine relies on, or if the JVM's AOT cache may hold the classes of other jars
      */
     public static RaftSync prepare(
             RaftProperties properties, Parameters parameters, BiConsumer<RaftGroupId, Exception> failures)
             throws IOException {
+        AotCache.check();
         RatisCompatibility.checkForOwnServer();
         GroupLogs.prepareAll(properties);
         RaftSync sync = new RaftSync(failures::accept);

@@ -21,6 +21,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.io.AotCache;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
@@ -156,6 +157,15 @@ public final class Preflight {
     public void ratis() {
         try {
             RatisCompatibility.checkForNode();
+        } catch (IOException e) {
+            refuse("node", e.getMessage());
+        }
+    }
+
+    /** Checks that the JVM does not run the classes of other jars from an AOT cache. */
+    public void aotCache() {
+        try {
+            AotCache.check();
         } catch (IOException e) {
             refuse("node", e.getMessage());
         }
