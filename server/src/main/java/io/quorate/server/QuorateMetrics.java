@@ -68,7 +68,7 @@ public final class QuorateMetrics implements MeterBinder, AutoCloseable {
 
     /**
      * Also publishes the four {@code process_} and {@code jvm_} metrics that the bundled dashboard shows. Leave this out if the registry
-     * has Prometheus' own JVM metrics, because their names would collide.
+     * has Prometheus' own JVM metrics, because three of the names would collide. The dashboard also reads their name for the fourth.
      *
      * @return this
      */

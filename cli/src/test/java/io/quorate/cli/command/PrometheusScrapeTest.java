@@ -138,6 +138,9 @@ class PrometheusScrapeTest {
             }
         });
 
+        // Only a program that embeds a node and registers its own JVM metrics has this name for the heap.
+        assertThat(selectors.removeIf(selector -> selector.startsWith("jvm_memory_used_bytes")))
+                .isTrue();
         assertThat(selectors).contains("quorate_shard_leader", "quorate_failover_holds{cause='no_quorum'}");
         for (String selector : selectors) {
             awaitSeries(selector + " unless on (instance) up{instance='" + targets.get(2) + "'}");
