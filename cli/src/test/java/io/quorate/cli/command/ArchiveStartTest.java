@@ -47,7 +47,7 @@ class ArchiveStartTest {
             assertThat(refused.err()).contains("cannot write an archive to " + belowAFile, "file already exists");
             assertThat(run("slots list orders --json" + at).out()).doesNotContain("archive");
 
-            run("archive start orders " + belowAFile + " --no-check" + at);
+            run("archive start orders " + belowAFile + " --no-check --keep 1d" + at);
             run("archive stop orders --yes" + at);
 
             assertThat(run("archive start orders " + there + " --flush 1s" + at).err())
@@ -64,6 +64,24 @@ class ArchiveStartTest {
             assertThat(nodes.expect(ExitCode.REFUSED, "archive start pair " + directory.resolve("pair"))
                             .err())
                     .contains("no other voter", "archivePlaces");
+        }
+    }
+
+    @Test
+    void aNewArchiveIsBoundedUnlessForeverIsChosenAndARepeatKeepsThatChoice() throws IOException {
+        try (LocalCluster nodes = LocalCluster.daemons(directory).init(1)) {
+            nodes.run("shards create orders");
+            String bounded = "archive start orders " + directory.resolve("bounded");
+            String endless = "archive start orders " + directory.resolve("endless");
+
+            nodes.expect(ExitCode.USAGE, bounded + " --keep 500ms");
+            assertThat(nodes.run(bounded)).endsWith("with --keep 30d");
+            assertThat(nodes.run("slots list orders --json")).contains("keep=2592000");
+            nodes.run("archive stop orders --yes");
+
+            assertThat(nodes.run(endless + " --keep forever")).endsWith("with --keep forever");
+            assertThat(nodes.run(endless)).endsWith("with --keep forever");
+            assertThat(nodes.run("slots list orders --json")).contains("keep=0");
         }
     }
 

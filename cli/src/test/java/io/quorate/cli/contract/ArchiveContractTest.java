@@ -56,7 +56,8 @@ class ArchiveContractTest extends CopyContract {
         ShardArchive(Shard source, Pace pace) {
             this.source = source;
             // Without the check, the command does not wait, so the contract sees the first copy being made.
-            source.command("archive start %s " + place + " --no-check --flush " + (pace == Pace.PROMPT ? "1s" : "1h"))
+            source.command("archive start %s " + place + " --no-check --keep forever --flush "
+                            + (pace == Pace.PROMPT ? "1s" : "1h"))
                     .required();
         }
 

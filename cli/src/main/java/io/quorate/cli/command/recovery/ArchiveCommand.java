@@ -12,6 +12,8 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.cluster.ship.ArchiveTarget;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.DefaultKeep;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveCheck;
@@ -113,9 +115,9 @@ public final class ArchiveCommand extends CommandGroup {
         @Option(
                 names = "--keep",
                 paramLabel = "TIME",
-                defaultValue = "0s",
-                converter = Converters.Span.class,
-                description = "How far back a restore must reach; 0s for everything. Default: ${DEFAULT-VALUE}")
+                converter = KeepConverter.class,
+                description =
+                        "How far back a restore must reach, or forever. Default: 30d, or that of the running archive.")
         private Duration keep;
 
         @Option(
@@ -141,17 +143,26 @@ public final class ArchiveCommand extends CommandGroup {
                         "Start even if the shard's leader cannot write to the place now, and do not wait for the first copy.")
         private boolean unchecked;
 
-        @Override
-        public void run() {
-            ArchiveTarget target;
+        private ArchiveTarget target(Duration kept) {
             try {
-                target = new ArchiveTarget(
-                        ArchiveOptions.forNodes(place), compression, flush, state, keep, maxBacklogBytes);
+                return new ArchiveTarget(
+                        ArchiveOptions.forNodes(place), compression, flush, state, kept, maxBacklogBytes);
             } catch (IllegalArgumentException e) {
                 throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
             }
+        }
+
+        @Override
+        public void run() {
+            String where =
+                    target(keep == null ? DefaultKeep.OF_NEW_ARCHIVE : keep).place();
             FormerS3Place.of(place).ifPresent(former -> output().note(former.describe()));
             Logged answer = withAdmin(admin -> {
+                if (!unchecked) {
+                    admin.checkArchive(shard(), where).forEach(output()::note);
+                }
+                keep = keep == null ? DefaultKeep.of(NodeModules.calls(admin), shard(), where) : keep;
+                ArchiveTarget target = target(keep);
                 // A repeated start must name the target as the slot has it.
                 boolean marked = admin.typed().slots(shard()).stream()
                         .filter(slot -> slot.name().equals(SLOT) && ArchiveTarget.isOne(slot.target()))
@@ -168,18 +179,16 @@ public final class ArchiveCommand extends CommandGroup {
                         0,
                         target.withMarker(marked).toString(),
                         false);
-                if (!unchecked) {
-                    admin.checkArchive(shard(), ArchiveOptions.forNodes(place)).forEach(output()::note);
-                }
                 Logged started = admin.typed().changeSlot(shard(), command);
                 if (!unchecked) {
                     admin.awaitArchive(shard()).ifPresent(output()::note);
                 }
                 return started;
             });
+            String kept = KeepConverter.format(keep);
             printResult(
-                    Map.of("shard", shard(), "place", place, "lsn", answer.lsn()),
-                    "shard " + shard() + " is archived to " + place);
+                    Map.of("shard", shard(), "place", place, "lsn", answer.lsn(), "keep", kept),
+                    "shard " + shard() + " is archived to " + place + ", with --keep " + kept);
         }
     }
 

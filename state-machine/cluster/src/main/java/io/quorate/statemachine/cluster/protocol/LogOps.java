@@ -266,8 +266,15 @@ public final class LogOps {
         REMOVE
     }
 
-    /** @param marked whether the marker is at the place now; empty if the node did not look */
-    public record Probed(Optional<String> problem, Optional<Boolean> marked) {}
+    /**
+     * @param marked whether the marker is at the place now; empty if the node did not look
+     * @param ageSeconds of the oldest piece that the writer would continue, or 0 without any; empty if the node did not look
+     */
+    public record Probed(Optional<String> problem, Optional<Boolean> marked, Optional<Long> ageSeconds) {
+        public static Probed failed(String problem) {
+            return new Probed(Optional.of(problem), Optional.empty(), Optional.empty());
+        }
+    }
 
     private LogOps() {}
 }

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param compression of what is written, where that makes it smaller
  * @param flush an entry waits at most this long for others to share an object with
  * @param state how often the whole state is archived, too, so that a restore need not begin at the first entry
- * @param keep how far back a restore must reach; zero for everything
+ * @param keep how far back a restore must reach, or {@link #FOREVER}
  * @param maxBacklogBytes of log that is not archived, above which the shard refuses appends; 0 for any number
  * @param marked whether a leader begins the archive only where it finds the marker that the check of the place has left; from feature level 13
  */
@@ -29,6 +29,9 @@ public record ArchiveTarget(
         Duration keep,
         long maxBacklogBytes,
         boolean marked) {
+    /** The value of {@link #keep} with which nothing is deleted. */
+    public static final Duration FOREVER = Duration.ZERO;
+
     private static final String SCHEME = "archive:";
 
     public ArchiveTarget {
@@ -37,7 +40,7 @@ public record ArchiveTarget(
                     "an archive is at s3://bucket/prefix, or in an absolute directory, which all nodes find,"
                             + " without spaces; not in '" + place + "'");
         }
-        if (flush.toSeconds() < 1 || state.toSeconds() < 1 || keep.isNegative()) {
+        if (flush.toSeconds() < 1 || state.toSeconds() < 1 || !keep.isZero() && keep.toSeconds() < 1) {
             throw new IllegalArgumentException("times of an archive are at least a second");
         }
         if (maxBacklogBytes < 0) {

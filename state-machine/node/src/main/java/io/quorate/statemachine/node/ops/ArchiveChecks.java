@@ -52,17 +52,28 @@ public final class ArchiveChecks {
             Optional<String> objection =
                     writer.isPresent() ? running.objection(writer.get(), store, request.place()) : Optional.empty();
             if (objection.isPresent()) {
-                return new LogOps.Probed(objection, Optional.empty());
+                return LogOps.Probed.failed(objection.get());
             }
             Optional<Marker> marker = request.marker();
             if (marker.filter(it -> it.step() == MarkerStep.REMOVE).isEmpty()) {
                 WriteProbe.check(store);
             }
             return new LogOps.Probed(
-                    Optional.empty(), marker.isPresent() ? Optional.of(mark(store, marker.get())) : Optional.empty());
+                    Optional.empty(),
+                    marker.isPresent() ? Optional.of(mark(store, marker.get())) : Optional.empty(),
+                    writer.isPresent() ? Optional.of(ageSeconds(store)) : Optional.empty());
         } catch (IOException | RuntimeException e) {
-            return new LogOps.Probed(Optional.of(reason(e)), Optional.empty());
+            return LogOps.Probed.failed(reason(e));
         }
+    }
+
+    private static long ageSeconds(ArchiveStore store) throws IOException {
+        long nowMillis = System.currentTimeMillis();
+        return Archive.find(store).stream()
+                .flatMap(archive -> archive.manifest().pieces().stream())
+                .mapToLong(piece -> Math.max(0, nowMillis - piece.toMillis()) / 1000)
+                .max()
+                .orElse(0);
     }
 
     /** Returns whether the marker is there afterwards. A node that sees an archive has its file system, and so leaves none. */
