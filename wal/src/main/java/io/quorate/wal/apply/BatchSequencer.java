@@ -59,6 +59,7 @@ public final class BatchSequencer {
     private Function<LogRecord, Optional<AppendOutcome>> keyedAnswers = record -> Optional.empty();
     private Function<LogRecord, Optional<Rejected>> foreignKeys = record -> Optional.empty();
     private Function<LogEntry, ApplyResult> keyChanges = entry -> ApplyResult.refusal("this log keeps no keys");
+    private Function<ResultErasure, Optional<ResultErasure>> answerErasure = step -> Optional.empty();
     private boolean inheriting;
     private Consumer<ShippedEntries> beforeShipped = shipped -> {};
     private long repeatedBytes;
@@ -96,6 +97,11 @@ public final class BatchSequencer {
     /** Sets what answers a record that must not become an entry because of its {@link LogRecord#keyDigest}. */
     public void checkKeysWith(Function<LogRecord, Optional<AppendOutcome>> answers) {
         keyedAnswers = answers;
+    }
+
+    /** Sets what erases some answers to idempotency keys, and returns the next step if more remain. */
+    public void eraseAnswersWith(Function<ResultErasure, Optional<ResultErasure>> erasure) {
+        answerErasure = erasure;
     }
 
     /**
@@ -387,6 +393,9 @@ public final class BatchSequencer {
                     ? objects.apply(entry)
                     : ApplyResult.refusal("striped objects need feature level " + VersionSupport.STRIPES);
         }
+        if (ResultErasure.isStep(record)) {
+            return eraseResults(ResultErasure.decode(record.payload()));
+        }
         if (record.kind() == EntryKind.KEYS) {
             return versions.current().featureLevel() >= VersionSupport.OWNERSHIP
                     ? keyChanges.apply(entry)
@@ -401,6 +410,20 @@ public final class BatchSequencer {
             throw new AssertionError("unhandled: " + record.kind());
         }
         return ApplyResult.OK;
+    }
+
+    private ApplyResult eraseResults(ResultErasure step) {
+        if (versions.current().featureLevel() < VersionSupport.SAFE_DEFAULTS) {
+            return ApplyResult.refusal("erasing results needs feature level " + VersionSupport.SAFE_DEFAULTS);
+        }
+        boolean first = step.equals(ResultErasure.FIRST);
+        if (first) {
+            sessions.eraseResults();
+        }
+        return answerErasure
+                .apply(first ? new ResultErasure(clusterTimeMillis, 0) : step)
+                .map(next -> ApplyResult.of(next.encode()))
+                .orElse(ApplyResult.OK);
     }
 
     /** A restore of an older copy gets its numbering and the feature level for that in one entry. */

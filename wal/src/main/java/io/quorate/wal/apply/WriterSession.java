@@ -30,10 +30,12 @@ import java.util.TreeMap;
  *     24    8  cluster time of its last activity
  *     32    8  low water
  *     40    4  number of runs
- *     44    .  runs, by first sequence: u64 first sequence, u64 LSN of it, u32 sequences, u8 refused, u32 length and value
+ *     44    .  runs, by first sequence: u64 first sequence, u64 LSN of it, u32 sequences, u8 flags, u32 length and value
  *      .    .  the owner's name in UTF-8
  *   last    4  CRC32C of all before
  * </pre>
+ *
+ * <p>Flag 1 marks a refusal. From feature level 14, flag 2 marks a run whose result was {@linkplain ResultErasure erased}. It never grows.
  */
 final class WriterSession {
     /** What a run is taken to cost in memory beside its result. */
@@ -46,12 +48,15 @@ final class WriterSession {
     private static final int HEADER_BYTES = 44;
     private static final int RUN_HEADER_BYTES = 25;
     private static final int CRC_BYTES = 4;
+    private static final int REFUSED = 1;
+    private static final int ERASED = 2;
 
     /** Results of sequences {@code first} to {@code first + count - 1}, at LSNs from {@code lsn}. */
     private static final class Run {
         final long first;
         final long lsn;
-        final ApplyResult result;
+        ApplyResult result;
+        boolean erased;
         /** From 1. */
         int count = 1;
 
@@ -66,7 +71,7 @@ final class WriterSession {
         }
 
         boolean isExtendedBy(long sequence, long newLsn, ApplyResult newResult) {
-            return sequence - first == count && newLsn - lsn == count && newResult.equals(result);
+            return !erased && sequence - first == count && newLsn - lsn == count && newResult.equals(result);
         }
 
         long bytes() {
@@ -137,6 +142,24 @@ final class WriterSession {
         return Optional.of(new Committed(new Lsn(run.lsn + (sequence - run.first)), run.result));
     }
 
+    /** @param sequence one that {@link #find} finds */
+    boolean isErased(long sequence) {
+        return runs.floorEntry(sequence).getValue().erased;
+    }
+
+    /** Erases every result that has a value, and returns the bytes that this frees. */
+    long eraseResults() {
+        long before = bytes;
+        for (Run run : runs.values()) {
+            if (run.result.value().length() > 0) {
+                bytes -= run.result.value().length();
+                run.result = new ApplyResult(run.result.refused(), Bytes.EMPTY);
+                run.erased = true;
+            }
+        }
+        return before - bytes;
+    }
+
     /**
      * Remembers an answer.
      *
@@ -187,6 +210,7 @@ final class WriterSession {
             if (forgotten < run.count) {
                 Run tail = new Run(lowWater + 1, run.lsn + forgotten, run.result);
                 tail.count = (int) (run.count - forgotten);
+                tail.erased = run.erased;
                 add(tail);
             }
         }
@@ -203,7 +227,8 @@ final class WriterSession {
         out.u64(ttlMillis).u64(lastActiveMillis).u64(lowWater).i32(runs.size());
         for (Run run : runs.values()) {
             out.u64(run.first).u64(run.lsn).i32(run.count);
-            out.flag(run.result.refused()).bytes32(run.result.value());
+            out.u8((run.result.refused() ? REFUSED : 0) | (run.erased ? ERASED : 0))
+                    .bytes32(run.result.value());
         }
         return out.raw(name).checksum().toBytes();
     }
@@ -251,7 +276,8 @@ final class WriterSession {
                 && lsn <= Long.MAX_VALUE - count + 1;
         check(fits, writer, "has " + count + " sequences from " + first + " at LSN " + lsn + " after " + lastBefore);
         Bytes value = stored.slice(valueAt, length).compact();
-        latest = add(new Run(first, lsn, new ApplyResult(stored.at(at + 20) != 0, value)));
+        latest = add(new Run(first, lsn, new ApplyResult((stored.at(at + 20) & REFUSED) != 0, value)));
+        latest.erased = (stored.at(at + 20) & ERASED) != 0;
         latest.count = count;
         remembered += count;
         return valueAt + length;

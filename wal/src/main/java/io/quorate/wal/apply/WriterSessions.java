@@ -118,7 +118,7 @@ public final class WriterSessions {
         }
         Optional<Committed> known = session.find(record.sequence());
         if (known.isPresent()) {
-            return Optional.of(known.get());
+            return Optional.of(session.isErased(record.sequence()) ? erased(known.get()) : known.get());
         }
         // Ending a session needs no room and gives some back.
         if (record.kind() != EntryKind.SESSION_CLOSE && !hasRoom(session)) {
@@ -145,6 +145,28 @@ public final class WriterSessions {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the outcome of a retry whose result a {@link ResultErasure} has erased. */
+    public static AppendOutcome erased(Committed first) {
+        return first.result().refused()
+                ? new Committed(
+                        first.lsn(), ApplyResult.refusal("the write was refused; a purge has erased the reason"))
+                : new AppendOutcome.Indeterminate(
+                        "the write is entry " + first.lsn()
+                                + " and was not applied again, but a purge has erased its result",
+                        true);
+    }
+
+    /** Erases the results of all sessions, which stay open. */
+    void eraseResults() {
+        sessions.forEach((writer, entry) -> {
+            long freed = entry.session.eraseResults();
+            if (freed > 0) {
+                totalBytes -= freed;
+                dirty.add(writer);
+            }
+        });
     }
 
     /**

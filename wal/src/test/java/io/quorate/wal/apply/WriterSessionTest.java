@@ -211,4 +211,21 @@ class WriterSessionTest {
     private static void assertCorrupt(Bytes bytes) {
         assertThatExceptionOfType(CorruptFormatException.class).isThrownBy(() -> WriterSession.decode(9, bytes));
     }
+
+    @Test
+    void anErasedResultStaysErasedInTheStoredFormAndALaterOneDoesNotJoinItsRun() {
+        WriterSession session = new WriterSession(9, 1000, 0);
+        session.remember(1, 10, SAME);
+        session.remember(2, 11, SAME);
+
+        assertThat(session.eraseResults()).isEqualTo(SAME.value().length());
+        session.remember(3, 12, ApplyResult.OK);
+        session.advanceLowWater(1);
+
+        WriterSession stored = WriterSession.decode(9, session.encode());
+        assertThat(stored.isErased(2)).isTrue();
+        assertThat(stored.find(2)).contains(new Committed(new Lsn(11), ApplyResult.OK));
+        assertThat(stored.isErased(3)).isFalse();
+        assertThat(stored.bytes()).isEqualTo(session.bytes());
+    }
 }

@@ -14,6 +14,7 @@ import io.quorate.statemachine.store.replica.KvOwnership;
 import io.quorate.statemachine.store.replica.StoredMigration;
 import io.quorate.statemachine.store.replica.StoredWallClock;
 import io.quorate.statemachine.store.replica.outcome.OutcomeCheck;
+import io.quorate.wal.apply.ResultErasure;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.GroupClosedException;
 import io.quorate.wal.log.AppendOutcome;
@@ -462,7 +463,7 @@ public final class ShardAppends {
      */
     private boolean isBarrier(PendingAppend append) {
         LogRecord record = append.record();
-        return record.kind() == EntryKind.KEYS && !StoredMigration.isStep(record)
+        return record.kind() == EntryKind.KEYS && !StoredMigration.isStep(record) && !ResultErasure.isStep(record)
                 ? KeysCommand.decode(record.payload()).rule().isPresent()
                 : record.kind() == EntryKind.VERSIONS || append.isOrdered() && isForeign(record);
     }

@@ -164,6 +164,7 @@ public final class ReplicaStateMachine {
         sequencer.announceShippedTo(this::beforeShipped);
         wallClock = new StoredWallClock(store, system);
         answers = new StoredAnswers(store, system);
+        sequencer.eraseAnswersWith(answers::erase);
         sequencer.checkKeysWith(record -> answers.admit(record, sequencer.clusterTimeMillis()));
         keys = new StoredOwnedKeys(store, system, application);
         migration = new StoredMigration(store, system, application);

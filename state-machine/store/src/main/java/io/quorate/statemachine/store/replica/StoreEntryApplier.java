@@ -74,6 +74,7 @@ public final class StoreEntryApplier implements EntryApplier {
         this.sequencer = new BatchSequencer(sessions, system, position.lsn(), position.clusterTimeMillis());
         this.keys = new StoredOwnedKeys(store, system, application);
         this.migration = new StoredMigration(store, system, application);
+        sequencer.eraseAnswersWith(answers::erase);
         sequencer.ownKeysWith(
                 keys::objection,
                 entry -> StoredMigration.isStep(entry.record()) ? migration.apply(entry) : keys.apply(entry));

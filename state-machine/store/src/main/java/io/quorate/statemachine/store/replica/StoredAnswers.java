@@ -5,7 +5,9 @@ import io.quorate.statemachine.store.BatchTransaction;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.wal.apply.ResultErasure;
 import io.quorate.wal.apply.SystemState;
+import io.quorate.wal.apply.WriterSessions;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.AppendOutcome;
@@ -41,6 +43,7 @@ import java.util.function.IntSupplier;
  * <p>Flag 1 marks a refusal. From feature level 10, flag 2 marks a large result: {@link StoredResults} has it, and the row has its digest.
  * From level 13, flag 4 marks a refusal that counts a fixed size, so that its words do not decide when keys are dropped or rejected.
  * Flag 8, from the same level, marks an answer that only its own caller gets; the command's digest then also covers that caller's name.
+ * From level 14, flag 16 marks a result that a {@link ResultErasure} has overwritten with zeros, so that it counts as many bytes as before.
  *
  * <p>The digit is the format's version. The limits decide what is applied, so they belong to feature level 9 and are not settings. After
  * each entry the rows depend only on the entries so far, so a standby has those of its primary. An instance is owned by the thread that
@@ -69,12 +72,16 @@ final class StoredAnswers {
     private static final int APART = 2;
     private static final int FIXED_SIZE = 4;
     private static final int PRIVATE = 8;
+    private static final int ERASED = 16;
     private static final int REFUSAL_BYTES = 64;
     /** Bounds the work of one entry after an idle day. */
     private static final int EXPIRED_PER_ENTRY = 2;
 
     /** So many of the oldest answers are read in one scan. */
     private static final int READ_AHEAD = 128;
+
+    /** Bounds the work of one step of an erasure. */
+    private static final int ERASED_PER_ENTRY = 1024;
 
     private static final Bytes COUNTS = Bytes.utf8("answers1");
 
@@ -84,6 +91,10 @@ final class StoredAnswers {
     private record Answer(long timeMillis, Lsn lsn, Bytes key, Bytes command, int flags, Bytes value) {
         long bytes() {
             return KEY_BYTES + (long) ((flags & FIXED_SIZE) == 0 ? value.length() : REFUSAL_BYTES);
+        }
+
+        Answer erased() {
+            return new Answer(timeMillis, lsn, key, command, flags | ERASED, Bytes.wrap(new byte[value.length()]));
         }
 
         Bytes encode() {
@@ -254,6 +265,9 @@ final class StoredAnswers {
 
     private AppendOutcome repeat(Answer first) {
         boolean refused = (first.flags() & REFUSED) != 0;
+        if ((first.flags() & ERASED) != 0) {
+            return WriterSessions.erased(new Committed(first.lsn(), new ApplyResult(refused, Bytes.EMPTY)));
+        }
         Optional<Bytes> value = (first.flags() & APART) == 0 ? Optional.of(first.value()) : results.find(first.value());
         if (value.isPresent()) {
             return new Committed(first.lsn(), new ApplyResult(refused, value.get()));
@@ -264,6 +278,25 @@ final class StoredAnswers {
                         "the write with this idempotency key is entry " + first.lsn()
                                 + " and was not applied again, but its large result is no longer kept",
                         true);
+    }
+
+    /** Erases some results, and keeps their keys. Returns the next step if more may remain. */
+    Optional<ResultErasure> erase(ResultErasure step) {
+        boolean more = results.dropUpTo(step.upToMillis(), ERASED_PER_ENTRY);
+        long serial = Math.max(oldest, step.fromSerial());
+        long end = Math.min(next, serial + ERASED_PER_ENTRY);
+        for (; serial < end; serial++) {
+            Answer answer = answer(serial);
+            if (answer.timeMillis() > step.upToMillis()) {
+                break;
+            }
+            if (answer.value().length() > 0 && (answer.flags() & ERASED) == 0) {
+                batch.put(Keyspace.SYSTEM, bySerial(serial), answer.erased().encode());
+            }
+        }
+        return more || serial == end && end < next
+                ? Optional.of(new ResultErasure(step.upToMillis(), serial))
+                : Optional.empty();
     }
 
     void forgetKeyIfRefused() {

@@ -95,6 +95,15 @@ final class StoredResults {
         return row(key(VALUE, digest));
     }
 
+    /** Drops a limited number of the uses up to a time, and returns true if it has reached that limit. */
+    boolean dropUpTo(long upToMillis, int maxUses) {
+        long first = oldest;
+        for (int use = 0; use < maxUses; use++) {
+            dropOldest(upToMillis);
+        }
+        return oldest - first == maxUses;
+    }
+
     /** Drops the oldest use unless it was after a time, and the result with its last use. */
     void dropOldest(long upToMillis) {
         if (oldest == next || oldestMillis > upToMillis) {
