@@ -89,7 +89,7 @@ class AccessMatrixTest {
             hello status members health query log.tail log.changes log.numbering log.outcomes nodes.list routes.list shards.list skips.list slots.list
             slots.use versions.survey failover.status failover.plan failover.history arbiter.status losses.list backup.schedule.get""",
             AccessRole.OPERATOR, """
-            purge.begin purge.check
+            purge.state purge.begin purge.slots purge.check
             digest checkpoint versions.raise versions.defer slots.change objects.list objects.change archive.check archive.complete engine.check
             backup.begin backup.hold backup.fix backup.renew backup.read backup.chain restore.marks restore.mark lineage.list lineage.adopt lineage.separate
             backup.schedule.mark backup.schedule.check backup.schedule.set backup.schedule.remove restore.advance restore.discard restore.abandon

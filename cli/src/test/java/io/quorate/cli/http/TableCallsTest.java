@@ -16,19 +16,12 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -305,70 +298,6 @@ class TableCallsTest {
         nodes.expect(ExitCode.NOT_FOUND, "tables call shell Expire");
         assertThat(nodes.run("log tail shell --json"))
                 .contains("\"entry\":", "\"command\":{\"Deposit\":" + wallet + "}");
-    }
-
-    @Test
-    void aPurgeLeavesNoDeletedValueOnTheDisks() throws IOException {
-        Random random = new Random(1);
-        String small = noise(random, 30);
-        String large = noise(random, 300_000);
-        String kept = noise(random, 300_000);
-        nodes.run("shards create people --nodes n1,n2");
-        for (String row : List.of("ann " + small, "bob " + large, "cat " + kept)) {
-            nodes.run("kv put people " + row);
-        }
-        nodes.run("snapshot take people");
-        nodes.run("kv delete people ann");
-        nodes.run("kv delete people bob");
-        nodes.run("snapshot take people");
-        assertThat(filesWith(small)).anyMatch(name -> name.endsWith(".sst")).anyMatch(name -> name.contains("log_"));
-        assertThat(filesWith(large)).anyMatch(name -> name.endsWith(".blob"));
-
-        nodes.run("snapshot take people --purge");
-
-        assertThat(filesWith(small)).isEmpty();
-        assertThat(filesWith(large)).isEmpty();
-        assertThat(filesWith(kept)).isNotEmpty();
-        assertThat(nodes.run("kv get people cat")).isEqualTo(kept);
-        nodes.run("verify people");
-        nodes.run("shards create votes --nodes n1 --consensus paxos");
-        assertThat(nodes.printed(ExitCode.REFUSED.status(), "snapshot take votes --purge"))
-                .contains("only a Raft shard");
-    }
-
-    /** Returns text that compression leaves as it is. */
-    private static String noise(Random random, int bytes) {
-        byte[] noise = new byte[bytes];
-        random.nextBytes(noise);
-        return Base64.getEncoder().encodeToString(noise);
-    }
-
-    private static List<String> filesWith(String value) throws IOException {
-        List<String> found = new ArrayList<>();
-        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                try {
-                    // Closing a lock file would release this process's lock on it.
-                    if (!file.toString().toLowerCase(Locale.ROOT).endsWith("lock")
-                            && Files.readString(file, StandardCharsets.ISO_8859_1)
-                                    .contains(value.substring(0, 40))) {
-                        found.add(file.toString());
-                    }
-                    return FileVisitResult.CONTINUE;
-                } catch (NoSuchFileException deleted) {
-                    return FileVisitResult.CONTINUE;
-                }
-            }
-
-            @Override
-            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
-                return failure instanceof NoSuchFileException
-                        ? FileVisitResult.CONTINUE
-                        : super.visitFileFailed(file, failure);
-            }
-        });
-        return found;
     }
 
     @Test

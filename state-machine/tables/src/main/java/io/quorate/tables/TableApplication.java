@@ -13,6 +13,7 @@ import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.calls.PendingMessages;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.courier.JournalErasure;
 import io.quorate.tables.courier.MessageCourier;
 import io.quorate.tables.keys.StepRows;
 import io.quorate.tables.keys.StoreKeys;
@@ -253,6 +254,18 @@ public class TableApplication implements Application, Inspectable, MessageSender
     @Override
     public final Courier courier(ShardId sender, Network network) {
         return new MessageCourier(sender, network);
+    }
+
+    @Internal
+    @Override
+    public final boolean hasJournals(UnaryOperator<Bytes> query) {
+        return JournalErasure.isNeeded(query);
+    }
+
+    @Internal
+    @Override
+    public final void discardJournals(UnaryOperator<Bytes> commit) {
+        JournalErasure.run(commit);
     }
 
     @Internal

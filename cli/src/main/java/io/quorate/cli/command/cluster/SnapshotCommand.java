@@ -1,5 +1,6 @@
 package io.quorate.cli.command.cluster;
 
+import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnShards;
@@ -29,19 +30,29 @@ public final class SnapshotCommand extends CommandGroup {
                         + " lagging member can catch up: the last 10,000 consensus entries or 64 MiB, whichever is less"
                         + " (many-shards: 1,000 or 4 MiB), and eight times as much while a member lacks them.",
                 "",
-                "Exits with 7 if a member failed, with 5 if all did."
+                "Exits with 7 if a member failed, with 5 if all did. With --purge, it exits with 7 if any member may keep a deleted row."
             },
             footer = "  quorate snapshot take orders")
     public static final class Take extends OnShards {
         @Option(
                 names = "--purge",
-                description = "Also remove deleted rows and the whole earlier log from the disks. Only for Raft.")
+                description =
+                        "Also remove deleted rows, the earlier log and the stored results of commands from the members' disks.")
         private boolean purge;
+
+        @Option(
+                names = "--discard-journals",
+                description =
+                        "With --purge, also delete the journals of messages, which repair a shard that goes back.")
+        private boolean discardJournals;
 
         @Override
         public void run() {
+            if (discardJournals && !purge) {
+                throw new CommandFailure(ExitCode.USAGE, "--discard-journals needs --purge");
+            }
             Map<String, ReplicaResult<Logged>> taken =
-                    ask(admin -> purge ? admin.purge(shard()) : admin.checkpoint(shard()));
+                    ask(admin -> purge ? admin.purge(shard(), discardJournals) : admin.checkpoint(shard()));
             StringBuilder text = new StringBuilder();
             taken.forEach((node, answer) -> text.append(String.format(
                     Locale.ROOT,
@@ -51,10 +62,16 @@ public final class SnapshotCommand extends CommandGroup {
                             .map(at -> "lsn " + at.lsn())
                             .or(answer::error)
                             .orElseThrow())));
+            taken.values().stream()
+                    .flatMap(answer -> answer.reply().stream())
+                    .flatMap(at -> at.warnings().stream())
+                    .distinct()
+                    .forEach(output()::note);
             printResult(
                     Map.of("shard", shard(), "nodes", EachReplica.json(taken)),
                     text.toString().stripTrailing());
-            exitWith(code(taken.values()));
+            ExitCode code = code(taken.values());
+            exitWith(purge && code != ExitCode.OK ? ExitCode.PARTLY : code);
         }
 
         public static ExitCode code(Collection<ReplicaResult<Logged>> answers) {

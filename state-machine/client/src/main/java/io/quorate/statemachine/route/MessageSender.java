@@ -115,6 +115,12 @@ public interface MessageSender {
     /** @param query asks the shard's state */
     UndeliveredQueue queue(UnaryOperator<Bytes> query);
 
+    /** Returns true if the shard keeps delivered messages, in case it or a peer goes back. The function may block. */
+    boolean hasJournals(UnaryOperator<Bytes> query);
+
+    /** Deletes those messages, with as many commands as that takes. The function may block. */
+    void discardJournals(UnaryOperator<Bytes> commit);
+
     /**
      * Returns the test for the keys of a receiver. Their encoding may be logged and stored.
      *

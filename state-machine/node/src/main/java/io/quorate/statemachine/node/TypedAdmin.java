@@ -381,10 +381,10 @@ public final class TypedAdmin {
         return new EachReplica(calls, shard, timeout).ask(LogOps.CHECKPOINT, role -> true);
     }
 
-    /** Removes what was deleted from the log, the store and the checkpoints of every member; the last checkpoint's LSN by node. */
+    /** Removes what was deleted from the files of every member, as {@link ShardPurge#run} does. */
     @Internal
-    public Map<String, ReplicaResult<Logged>> purge(ShardId shard) {
-        return new ShardPurge(calls, shard, timeout).run();
+    public Map<String, ReplicaResult<Logged>> purge(ShardId shard, boolean discardJournals) {
+        return new ShardPurge(calls, shard, timeout).run(discardJournals);
     }
 
     /** State digests of every member with data that can be reached, by node. */

@@ -7,6 +7,7 @@ import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.tests.kit.MemoryStateStores;
+import io.quorate.wal.apply.ResultErasure;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Rejected;
@@ -77,6 +78,31 @@ class StoredAnswersTest {
                         Optional.empty(),
                         (key, value) -> rows.add(hex.formatHex(key.toArray()) + "=" + hex.formatHex(value.toArray())));
         return rows;
+    }
+
+    @Test
+    void anErasureTakesSeveralStepsAndSparesOnlyLaterResults() {
+        maxBytes = 1 << 20;
+        for (int key = 0; key < 1500; key++) {
+            append("key-" + key, 7, 1);
+        }
+        append("later", 8, 1);
+        StoredAnswers answers = reopen();
+        long counted = answers.bytes();
+        answers.begin(new StateBatch());
+
+        ResultErasure second = answers.erase(new ResultErasure(7, 0)).orElseThrow();
+
+        assertThat(HexFormat.of().formatHex(second.encode().toArray()))
+                .isEqualTo("fe0100000000000000070000000000000400");
+        assertThat(answers.erase(ResultErasure.decode(second.encode()))).isEmpty();
+        assertThat(answers.bytes()).isEqualTo(counted);
+        LogRecord plain = LogRecord.sessionless(EntryKind.USER, Bytes.EMPTY);
+        for (String key : List.of("key-0", "key-1499")) {
+            assertThat(answers.admit(plain.keyedBy(new IdempotencyKey(key)), 9))
+                    .containsInstanceOf(AppendOutcome.Indeterminate.class);
+        }
+        assertThat(answers.admit(plain.keyedBy(new IdempotencyKey("later")), 9)).containsInstanceOf(Committed.class);
     }
 
     @Test

@@ -43,6 +43,10 @@ public final class LogOps {
     public static final AdminOperation<Verify, Verifying> VERIFY =
             read("verify", Verify.class, Verifying.class, Access.OPERATOR);
     public static final AdminOperation<Of, Logged> CHECKPOINT = change("checkpoint", Of.class, Logged.class);
+    public static final AdminOperation<PurgeState, Remains> PURGE_STATE =
+            change("purge.state", PurgeState.class, Remains.class);
+    public static final AdminOperation<Of, LateSlots> PURGE_SLOTS =
+            read("purge.slots", Of.class, LateSlots.class, Access.OPERATOR);
     public static final AdminOperation<Of, AdminOperation.Empty> BEGIN_PURGE =
             change("purge.begin", Of.class, AdminOperation.Empty.class);
     public static final AdminOperation<Of, AdminOperation.Empty> CHECK_PURGE =
@@ -89,6 +93,12 @@ public final class LogOps {
             change("archive.complete", Complete.class, Completed.class);
 
     public record Of(ShardId shard) implements ShardRequest {}
+
+    public record PurgeState(ShardId shard, boolean discardJournals) implements ShardRequest {}
+
+    public record Remains(List<String> copies) {}
+
+    public record LateSlots(List<String> slots) {}
 
     public record Query(
             ShardId shard,

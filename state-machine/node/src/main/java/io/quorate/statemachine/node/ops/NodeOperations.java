@@ -222,8 +222,12 @@ public final class NodeOperations implements AdminHandler {
                 LogOps.CHECKPOINT,
                 (request, call) ->
                         new Logged(await("checkpoint", replica(request.shard()).checkpoint(timeout(call)))));
-        serve(LogOps.BEGIN_PURGE, request -> purge(request, ManagedShard.PurgeStep.BEGIN));
-        serve(LogOps.CHECK_PURGE, request -> purge(request, ManagedShard.PurgeStep.CHECK));
+        onShard(LogOps.PURGE_STATE, PurgeOperations::eraseState);
+        serve(LogOps.BEGIN_PURGE, request -> PurgeOperations.begin(shard(request)));
+        serve(
+                LogOps.PURGE_SLOTS,
+                request -> new LogOps.LateSlots(shard(request).purge().lateSlots()));
+        serve(LogOps.CHECK_PURGE, request -> PurgeOperations.finish(shards(), shard(request)));
         serve(LogOps.DIGEST, request -> VerifyOperations.digest(replica(request.shard())));
         serve(
                 RequestReport.OPERATION,
@@ -487,11 +491,6 @@ public final class NodeOperations implements AdminHandler {
             throw AdminProtocol.needsLeader(shard.descriptor().shard());
         }
         return shard;
-    }
-
-    private AdminOperation.Empty purge(LogOps.Of request, ManagedShard.PurgeStep step) {
-        await("purge", replica(request.shard()).purge(step));
-        return AdminOperation.EMPTY;
     }
 
     private ManagedShard replica(ShardId shard) {

@@ -167,7 +167,7 @@ public final class HostContext implements EngineContext {
 
     /** Returns a scratch directory for the checkpoints that are being fetched. */
     public Path incomingCheckpoints() {
-        return host.directory().live(new UUID(0, 2));
+        return host.directory().incomingCheckpoints();
     }
 
     /** Returns a scratch directory for the links of the checkpoints that are being served. */

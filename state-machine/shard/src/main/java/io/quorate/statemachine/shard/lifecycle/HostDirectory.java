@@ -70,6 +70,11 @@ final class HostDirectory {
         return root;
     }
 
+    /** Returns where the Raft engine receives checkpoints. */
+    Path incomingCheckpoints() {
+        return live(new UUID(0, 2));
+    }
+
     Path undelivered() {
         return root.resolve("undelivered");
     }

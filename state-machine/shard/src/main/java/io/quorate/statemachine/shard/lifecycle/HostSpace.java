@@ -236,6 +236,11 @@ public final class HostSpace {
         return replica.status().problemKind().equals(Optional.of(ReplicaProblem.Kind.CLOSED));
     }
 
+    /** Describes the copies of a shard's data that this node keeps outside of the replica, each with the step that removes it. */
+    public List<String> strayCopies(ManagedShard replica) {
+        return new StrayCopies(directory, replica.descriptor()).find();
+    }
+
     /** Returns the directory for saved messages, which may not exist yet. */
     public Path undelivered() {
         return directory.undelivered();

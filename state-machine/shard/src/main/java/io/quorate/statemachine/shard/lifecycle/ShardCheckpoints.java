@@ -4,12 +4,10 @@ import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.apply.ReplicaDriver;
-import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -29,10 +27,6 @@ final class ShardCheckpoints {
     private final BooleanSupplier shortOfSpace;
     private final Executor lane;
     private final Executor digests;
-    private volatile Optional<Purge> purge = Optional.empty();
-
-    /** What was deleted may be in the log up to one index, and in the checkpoints up to another. */
-    private record Purge(long logIndex, long storeIndex) {}
 
     ShardCheckpoints(ShardContext shard, ReplicaDriver machine, LogKeeper keeper, BooleanSupplier shortOfSpace) {
         this.keeper = keeper;
@@ -58,50 +52,6 @@ final class ShardCheckpoints {
                 .prepareCheckpoint()
                 .thenApplyAsync(prepared -> makeNow(), lane)
                 .thenCompose(position -> keeper.compact(timeout).thenApply(compacted -> position.lsn()));
-    }
-
-    /** As {@link io.quorate.statemachine.store.hosted.ManagedShard.PurgeStep#BEGIN}. */
-    CompletableFuture<Void> beginPurge() {
-        return CompletableFuture.runAsync(
-                () -> {
-                    long deletedIndex = shard.state().appliedIndex().value();
-                    keeper.releaseAll();
-                    shard.state().reader().dropOutdatedSnapshot();
-                    shard.state().upkeep().purge(shard.node().disk().workingBytes());
-                    purge = Optional.of(
-                            new Purge(deletedIndex, shard.state().appliedIndex().value()));
-                },
-                digests);
-    }
-
-    /** As {@link io.quorate.statemachine.store.hosted.ManagedShard.PurgeStep#CHECK}. */
-    CompletableFuture<Void> checkPurge() {
-        return shard.group()
-                .compactedFilesGone()
-                .thenRunAsync(
-                        () -> {
-                            Purge begun = purge.orElseThrow(
-                                    () -> new IllegalStateException("the replica was reopened; try again"));
-                            if (shard.group().progress().first() <= begun.logIndex()) {
-                                throw new IllegalStateException(
-                                        "the log stays for a member that is absent or lags; try again later");
-                            } else if (oldestCheckpointIndex() <= begun.storeIndex()) {
-                                throw new IllegalStateException(
-                                        "an old checkpoint is still being sent or checked; try again later");
-                            }
-                        },
-                        lane);
-    }
-
-    private long oldestCheckpointIndex() {
-        try {
-            return shard.state().checkpoints().list().stream()
-                    .mapToLong(StateCheckpoint::index)
-                    .min()
-                    .orElse(-1);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private Position makeNow() {

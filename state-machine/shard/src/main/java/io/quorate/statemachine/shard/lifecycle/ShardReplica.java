@@ -34,6 +34,7 @@ import io.quorate.statemachine.store.health.ReplicaHealth;
 import io.quorate.statemachine.store.health.ShardMetrics;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.statemachine.store.hosted.RecentFailures;
+import io.quorate.statemachine.store.hosted.ReplicaPurge;
 import io.quorate.statemachine.store.hosted.ShardApplication;
 import io.quorate.statemachine.store.hosted.ShardShipping;
 import io.quorate.statemachine.store.hosted.SlotStatus;
@@ -87,8 +88,8 @@ final class ShardReplica implements ManagedShard, GroupEvents {
     private final RetentionLimit retention;
     private final ShardReads reads;
     private final ShardCheckpoints checkpoints;
+    private final PurgeSteps purge;
     private final VersionAgreement agreement;
-    private final CommittedLog committed;
     private final SystemAppends system;
     private final ShardSlots slots;
     private final LogTailer tailer;
@@ -115,7 +116,7 @@ final class ShardReplica implements ManagedShard, GroupEvents {
         PrimaryWatch primary = new PrimaryWatch(System::nanoTime, new SecureRandom());
         this.reads = new ShardReads(context, primary, appends.lease(), appends.requests());
         this.checkpoints = new ShardCheckpoints(context, driver, keeper, this::isShortOfSpace);
-        this.committed = committed;
+        this.purge = new PurgeSteps(context, appends, keeper, committed);
         this.system = new SystemAppends(state, appends);
         ColdEntries cold = new ColdEntries(
                 descriptor.chunkGroupId(),
@@ -317,8 +318,8 @@ final class ShardReplica implements ManagedShard, GroupEvents {
     }
 
     @Override
-    public CompletableFuture<Void> purge(PurgeStep step) {
-        return step == PurgeStep.BEGIN ? checkpoints.beginPurge() : checkpoints.checkPurge();
+    public ReplicaPurge purge() {
+        return purge;
     }
 
     @Override

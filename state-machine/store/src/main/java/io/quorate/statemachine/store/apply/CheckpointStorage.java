@@ -142,6 +142,11 @@ public final class CheckpointStorage {
         setbacks.abandoned();
     }
 
+    /** Stops keeping checkpoints and log for earlier transfers, because all members have caught up. One that still runs renews its claim. */
+    public void forgetTransfers() {
+        sendings.clear();
+    }
+
     public TransferSetbacks setbacks() {
         return setbacks;
     }

@@ -5,6 +5,8 @@ import io.quorate.statemachine.rocksdb.StallClock;
 import io.quorate.statemachine.rocksdb.StoreBacklog;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.health.ShardMetrics;
+import io.quorate.statemachine.store.own.OwnStatePurge;
+import io.quorate.statemachine.store.own.OwnStateStore;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.util.List;
@@ -30,6 +32,7 @@ public final class StoreUpkeep {
     private final AtomicInteger checkpointsLeft = new AtomicInteger();
     private final AtomicBoolean releaseWanted = new AtomicBoolean();
     private volatile Optional<ManagedStore> store = Optional.empty();
+    private volatile Optional<OwnStateStore> own = Optional.empty();
     /** Without a node, the thread that applies does all the reading. */
     private volatile Executor readers = task -> {};
 
@@ -41,6 +44,7 @@ public final class StoreUpkeep {
 
     public void opened(StateStore open) {
         store = open instanceof ManagedStore managed ? Optional.of(managed) : Optional.empty();
+        own = open instanceof OwnStateStore state ? Optional.of(state) : Optional.empty();
     }
 
     /** As {@link ManagedStore#beginClose}. */
@@ -102,9 +106,10 @@ public final class StoreUpkeep {
         return compaction.copy();
     }
 
-    /** As {@link ManagedStore#purge}. It blocks. */
-    public void purge(long budgetBytes) {
+    /** As {@link ManagedStore#purge}. It blocks, and returns false if the state has files that only its application can rewrite. */
+    public boolean purge(long budgetBytes) {
         store.ifPresent(open -> open.purge(budgetBytes));
+        return own.map(open -> OwnStatePurge.run(open, budgetBytes)).orElse(store.isPresent());
     }
 
     /** Asks that the next checkpoint compacts the store first, and replaces all earlier checkpoints. */

@@ -16,16 +16,9 @@ public interface ManagedShard extends HostedShard {
     /** Fingerprint of the state as it is now; reads all of it. */
     CompletableFuture<StateDigest> digest();
 
-    /** What a replica does to remove deleted rows from its files. */
-    enum PurgeStep {
-        /** Rewrites the store, and releases the log up to here. Two checkpoints at later entries then delete both. */
-        BEGIN,
-        /** Fails, and says what remains, unless that has happened. */
-        CHECK
-    }
-
-    default CompletableFuture<Void> purge(PurgeStep step) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("only a Raft shard can be purged"));
+    /** Returns what removes deleted rows from the files of a replica that has a total order. */
+    default ReplicaPurge purge() {
+        throw new UnsupportedOperationException("shard " + descriptor().shard() + " has no total order");
     }
 
     /** Asks every member which versions it can apply; members that do not answer are named. */

@@ -58,13 +58,13 @@ public final class OwnStateStore implements StateStore, StagingStore, ExternalSt
 
     private record Cut(StateSnapshot rows, OwnState.Saver saver) {}
 
-    private final StateStore rows;
+    final StateStore rows;
     private final StatefulApplication application;
     private final ShardId shard;
     private final OwnStores stores;
     private final Path live;
     private final ImmutableFiles immutable;
-    private final OwnStateLock lock;
+    final OwnStateLock lock;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean released = new AtomicBoolean();
 
@@ -89,7 +89,7 @@ public final class OwnStateStore implements StateStore, StagingStore, ExternalSt
     private ReadPoint point;
 
     /** The current state, and those that a copy has replaced. A save or a view may still be reading them. */
-    private final List<OpenState> instances = new ArrayList<>();
+    final List<OpenState> instances = new ArrayList<>();
 
     private interface Filler {
         void fill(Path directory) throws IOException;
