@@ -78,7 +78,8 @@ class AccessMatrixTest {
 
     private static final Map<String, AccessRole> SERVICES = table(Map.of(
             AccessRole.READER, "quorate.v1.Client quorate.v1.Admin",
-            AccessRole.OPERATOR, "quorate.v1.Ship quorate.v1.Chunks",
+            AccessRole.SHIPPER, "quorate.v1.Ship",
+            AccessRole.OPERATOR, "quorate.v1.Chunks",
             AccessRole.NODE, """
             ratis.grpc.RaftServerProtocolService ratis.grpc.RaftClientProtocolService ratis.grpc.AdminProtocolService
             quorate.Peer quorate.Engine quorate.Control"""));
@@ -88,6 +89,8 @@ class AccessMatrixTest {
             operations.list operations.show pending.count requests.list
             hello status members health query log.tail log.changes log.numbering log.outcomes nodes.list routes.list shards.list skips.list slots.list
             slots.use versions.survey failover.status failover.plan failover.history arbiter.status losses.list backup.schedule.get""",
+            AccessRole.LEASE, "arbiter.record.poll arbiter.record.create arbiter.record.claim arbiter.record.release",
+            AccessRole.SHIPPER, "arbiter.standby.poll arbiter.standby.release arbiter.standby.guard",
             AccessRole.OPERATOR, """
             purge.state purge.begin purge.slots purge.check
             digest checkpoint versions.raise versions.defer slots.change objects.list objects.change archive.check archive.complete engine.check
@@ -108,8 +111,7 @@ class AccessMatrixTest {
             rejoin.plan rejoin.begin rejoin.end archive.ended archive.findEnded scrub.note salvage.copy nodes.formed nodes.markFormed
             recovery.inventory recovery.declare recovery.seal recovery.setAside recovery.begin recovery.adopt recovery.remove
             recovery.combine
-            recovery.read recovery.finish arbiter.set arbiter.remove arbiter.takeOver arbiter.record.poll arbiter.record.create
-            arbiter.record.claim arbiter.record.release arbiter.standby.poll arbiter.standby.release arbiter.standby.guard
+            recovery.read recovery.finish arbiter.set arbiter.remove arbiter.takeOver
             access.checkOperator debug.runtime debug.daemon debug.logLevel test.server"""));
 
     @TempDir
@@ -126,7 +128,9 @@ class AccessMatrixTest {
     /** A caller, with the name and the role that the node should give it. */
     private record Holder(String name, List<AccessRole> role, ManagedChannel channel, AdminClient admin) {
         boolean has(AccessRole needed) {
-            return role.stream().anyMatch(own -> own.ordinal() >= needed.ordinal());
+            int rank = (needed == AccessRole.LEASE || needed == AccessRole.SHIPPER ? AccessRole.OPERATOR : needed)
+                    .ordinal();
+            return role.stream().anyMatch(own -> own.ordinal() >= rank);
         }
     }
 

@@ -375,7 +375,7 @@ public final class NodeOperations implements AdminHandler {
             if (!operator) {
                 AccessRole needed = roleFor(run.operation(), arguments);
                 OperationAccess.require(access, caller, needed, run.operation(), arguments);
-                operator = needed == AccessRole.OPERATOR;
+                operator = !AccessRole.WRITER.includes(needed);
             }
             if (!AdminProtocol.FOR_ANY_CLUSTER.contains(operation)) {
                 AdminBinding.clusterIn(arguments).ifPresent(this::checkCluster);
