@@ -45,6 +45,7 @@ final class ForkableRoute {
     final Set<ShardId> down = new HashSet<>();
     Consumer<Messages.Request> beforeCommit = command -> {};
     long nowMillis = 1_000_000;
+    boolean routeKnown = true;
     private final Schema schema;
     private final List<KeyRanges.Range> ranges =
             new ArrayList<>(List.of(new KeyRanges.Range("", "m", A), new KeyRanges.Range("m", "", B)));
@@ -71,7 +72,7 @@ final class ForkableRoute {
             Map<ShardId, Bytes> shares = new LinkedHashMap<>();
             shards.keySet()
                     .forEach(receiver -> shares.put(receiver, keysOf(receiver).encode()));
-            return Optional.of(shares);
+            return Optional.of(shares).filter(_ -> routeKnown);
         }
 
         @Override

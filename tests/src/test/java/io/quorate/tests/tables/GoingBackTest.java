@@ -232,6 +232,23 @@ class GoingBackTest extends PostalRouteFixture {
     }
 
     @Test
+    void aSenderThatStartsAfterDaysKeepsItsJournalUntilItKnowsItsRoute() {
+        postAndDeliver(3);
+        ForkableShard receiver = route.shards.get(B).image();
+        postAndDeliver(10);
+        route.nowMillis += Duration.ofDays(3).toMillis();
+        route.routeKnown = false;
+        route.serve(A, route.shards.get(A));
+        goBack(B, receiver);
+        route.settle();
+        route.routeKnown = true;
+        route.settle();
+
+        assertThat(received()).hasSize(3 + 10);
+        checkExact("after the start");
+    }
+
+    @Test
     void aSenderKeepsWhatTheReceiversStandbyLacks() {
         postAndDeliver(3);
         ForkableShard standby = route.shards.get(B).image();

@@ -168,6 +168,7 @@ record CountCheck(ShardId self, Network network) {
     /**
      * Lists and reports the shard's losses, and only then lets its journals shrink.
      *
+     * @param peers empty while the route is unknown, as it is after each start; any shard may then need the journals
      * @param steady the peers that have answered for long enough that their checks no longer need the journals
      */
     CompletableFuture<Void> tidy(MessageLedger own, Collection<ShardId> peers, Collection<ShardId> steady) {
@@ -176,7 +177,7 @@ record CountCheck(ShardId self, Network network) {
         boolean old = own.journals().stream()
                 .anyMatch(journal -> journal.bytes() > KEEP_BYTES + SLACK_BYTES
                         || journal.bytes() > 0 && journal.oldestMillis() < dueMillis);
-        boolean due = full || old && steady.containsAll(peers);
+        boolean due = full || old && !peers.isEmpty() && steady.containsAll(peers);
         return each(own.losses(), this::report)
                 .thenCompose(done -> due ? standbys(peers, steady).thenCompose(this::forget) : DONE);
     }
