@@ -6,7 +6,8 @@
 # A NAME that ends in -base selects the features of releases 0.1 and 0.2, a46c7165 those of feature level 9, 70b7030e those of
 # level 10, 3566c99a the formats that release 0.5 added, be04a62b those of release 0.6, level-11 migrations and tables, dd172a67
 # the tables, archives, backups and standbys of release 0.7, level-13 the counts of messages, their losses and corrected rows,
-# and any other the messages and the backfill of release 0.8.
+# 491cf1a4 the messages and the backfill of release 0.8, and f9362398 the callers, journals, renames and drops of release 0.9.
+# Any other NAME needs a program in writer, and a line of its own below.
 set -eu
 
 here=$(CDPATH='' cd -P "$(dirname "$0")" && pwd)
@@ -30,7 +31,13 @@ case $name in
     be04a62b) main=ReleaseSixData applications=Tally && set -- "$@" ReleaseSixData ;;
     dd172a67) main=ReleaseSevenData applications=Shelves && set -- "$@" ReleaseSevenData Shelves ;;
     level-13) main=LevelThirteenData applications=Purses && set -- WriteData EngineData OperationsData LevelThirteenData Purses ;;
-    *) main=ReleaseEightData applications='Purses Prices Shelves' && set -- "$@" ReleaseEightData Purses Prices Shelves ;;
+    491cf1a4) main=ReleaseEightData applications='Purses Prices Shelves' && set -- "$@" ReleaseEightData Purses Prices Shelves ;;
+    f9362398)
+        main=ReleaseNineData applications='Purses Parcels Stalls Shelves'
+        set -- WriteData EngineData OperationsData ReleaseNineData RewindData RelabelData CallerData LastingCertificates \
+            Purses Parcels Stalls Shelves
+        ;;
+    *) echo "write-data.sh: no program writes the fixture $name. Add one to writer, and name it in this script." >&2 && exit 2 ;;
 esac
 for class; do
     shift
@@ -40,7 +47,7 @@ done
 # The nodes need the merge function on their class path, and the applications in a jar of their own.
 tests=$here/../java/io/quorate/cli/compatibility
 "${bin}javac" -proc:none -cp "$jar" -d "$work/writer" "$@" "$here/../programs/AccountBook.java" \
-    "$tests/DataProbe.java" "$tests/LetterUnion.java" "$tests/LogDigest.java"
+    "$tests/DataProbe.java" "$tests/JsonMatch.java" "$tests/LetterUnion.java" "$tests/LogDigest.java"
 mkdir -p "$work/tally/META-INF/services" "$work/tally/fixture"
 services=$work/tally/META-INF/services/io.quorate.statemachine.app.Application
 for class in $applications; do

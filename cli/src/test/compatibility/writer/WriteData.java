@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.Main;
 import io.quorate.cli.compatibility.DataProbe;
+import io.quorate.cli.compatibility.JsonMatch;
 import io.quorate.cli.compatibility.LogDigest;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.client.KvClient;
@@ -23,6 +24,7 @@ import io.quorate.wal.segment.SegmentedLog;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -132,7 +134,7 @@ public final class WriteData {
         operations.recordWrites();
     }
 
-    private static void delete(Path directory) throws IOException {
+    static void delete(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
         }
@@ -381,6 +383,17 @@ public final class WriteData {
     void poll(String command, String... fields) {
         checks.add("~ " + command);
         checks.add(only(Set.of(fields), await(command, answer -> true)).toString());
+    }
+
+    /** Repeats a command until this build's answer matches the given one, and records that as a check. */
+    void require(String command, String answer) {
+        try {
+            JsonNode expected = JSON.readTree(answer);
+            await(command, actual -> JsonMatch.differences(expected, actual).isEmpty());
+        } catch (IOException e) {
+            throw new UncheckedIOException(answer + " is not JSON", e);
+        }
+        expect("~ " + command, answer);
     }
 
     /** Records a command that must end with this exit status. */

@@ -7,11 +7,15 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.authority.ClusterFacts;
 import io.quorate.statemachine.client.authority.FactsCodec;
 import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.IdempotencyKey;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogSlice;
+import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,6 +32,7 @@ import java.util.TreeMap;
  * <pre>
  * append SHARD KEY TEXT ADDRESSES   the outcome of an append with an idempotency key
  * value SHARD KEY ADDRESSES         the length and the checksum of a large value
+ * entry SHARD WORD LSN ADDRESSES    the LSN and the checksum of the first entry from that LSN on that contains the word
  * facts FILE                        the shards and the lost nodes in a copy of a node's FACTS
  * lines FILE                        a file of JSON lines, as an array
  * </pre>
@@ -44,6 +49,7 @@ public final class DataProbe {
             Object answer = switch (words[0]) {
                 case "append" -> append(new ShardId(words[1]), new IdempotencyKey(words[2]), words[3], words[4]);
                 case "value" -> value(new ShardId(words[1]), Bytes.utf8(words[2]), words[3]);
+                case "entry" -> entry(new ShardId(words[1]), words[2], new Lsn(Long.parseLong(words[3])), words[4]);
                 case "facts" -> facts(Path.of(words[1]));
                 case "lines" -> JSON.readTree("[" + String.join(",", Files.readAllLines(Path.of(words[1]))) + "]");
                 default -> throw new IllegalArgumentException("there is no probe named " + words[0]);
@@ -77,6 +83,25 @@ public final class DataProbe {
             Bytes value =
                     KvClient.of(client.shard(shard)).get(key).orElseThrow().value();
             return Map.of("bytes", value.length(), "crc32c", value.crc32c());
+        }
+    }
+
+    private static Map<String, Number> entry(ShardId shard, String word, Lsn from, String addresses) {
+        try (ClusterAdmin admin = ClusterAdmin.of(addresses.split(","))) {
+            LogSlice slice = admin.tail(shard, from, Duration.ZERO);
+            while (!slice.entries().isEmpty()) {
+                for (LogEntry entry : slice.entries()) {
+                    if (entry.payload().utf8().contains(word)) {
+                        return Map.of(
+                                "lsn",
+                                entry.lsn().value(),
+                                "crc32c",
+                                entry.payload().crc32c());
+                    }
+                }
+                slice = admin.tail(shard, slice.next(), Duration.ZERO);
+            }
+            return Map.of();
         }
     }
 

@@ -6,13 +6,14 @@ import java.util.List;
 
 /**
  * Compares an answer with a recorded one. Objects may have gained fields; everything else must be equal, including the length and the
- * order of arrays. The recorded value <code>{"above": N}</code> matches any number greater than N.
+ * order of arrays. The recorded value <code>{"above": N}</code> matches any number greater than N. The fixture's writer uses
+ * this class, too.
  */
-final class JsonMatch {
+public final class JsonMatch {
     private JsonMatch() {}
 
     /** Returns one line for each difference. */
-    static List<String> differences(JsonNode recorded, JsonNode actual) {
+    public static List<String> differences(JsonNode recorded, JsonNode actual) {
         List<String> differences = new ArrayList<>();
         compare("", recorded, actual, differences);
         return differences;

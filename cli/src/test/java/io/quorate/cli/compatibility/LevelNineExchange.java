@@ -10,7 +10,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The steps of {@link ReleaseUpgradeTest} that need feature level 9. They use the application {@code AccountBook}, as release 0.8 compiled it. */
+/** The steps of {@link ReleaseUpgradeTest} that need feature level 9. They use the application {@code AccountBook}, as the release compiled it. */
 final class LevelNineExchange {
     private static final String SHARD = "ledger";
 
@@ -19,11 +19,12 @@ final class LevelNineExchange {
     private String previous = "start";
     private JsonNode previousAnswer;
 
-    /** Copies the applications' jar from the data of release 0.8 into the directory of the nodes' configuration files. */
+    /** Copies the applications' jar from the release's data into the directory of the nodes' configuration files. */
     LevelNineExchange(String servers, Path directory) throws IOException {
         this.servers = servers;
         this.directory = directory;
-        try (FileSystem fixture = FileSystems.newFileSystem(Baselines.DIRECTORY.resolve("491cf1a4/data.zip"))) {
+        try (FileSystem fixture =
+                FileSystems.newFileSystem(Baselines.DIRECTORY.resolve(Baselines.RELEASE + "/data.zip"))) {
             Files.copy(fixture.getPath("tally.jar"), directory.resolve("tally.jar"));
         }
     }

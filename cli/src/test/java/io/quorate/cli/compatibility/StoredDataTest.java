@@ -69,6 +69,9 @@ class StoredDataTest {
     /** The data of release 0.8. */
     private static final Path RELEASE_EIGHT = Baselines.DIRECTORY.resolve("491cf1a4/data.zip");
 
+    /** The data of release 0.9. */
+    private static final Path RELEASE_NINE = Baselines.DIRECTORY.resolve("f9362398/data.zip");
+
     /** The data of feature level 11, with tables. */
     private static final Path LEVEL_ELEVEN = Baselines.DIRECTORY.resolve("level-11/data.zip");
 
@@ -87,6 +90,7 @@ class StoredDataTest {
                                         RELEASE_SIX,
                                         RELEASE_SEVEN,
                                         RELEASE_EIGHT,
+                                        RELEASE_NINE,
                                         LEVEL_ELEVEN,
                                         LEVEL_THIRTEEN)
                                 .contains(zip))
@@ -138,6 +142,12 @@ class StoredDataTest {
     @Tag("integration")
     void theMessagesOfRelease08ArriveOnceAndItsBackfillFinishesAtTheNewestLevel() throws IOException {
         runChecks(RELEASE_EIGHT);
+    }
+
+    @Test
+    @Tag("integration")
+    void theCallersJournalsRenamesAndDropsOfRelease09KeepTheirMeaningAndItsRewindFinishes() throws IOException {
+        runChecks(RELEASE_NINE);
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The steps of {@link ReleaseUpgradeTest} that need tables. They use the application {@code Shelves}, as release 0.8 compiled it. */
+/** The steps of {@link ReleaseUpgradeTest} that need tables. They use the application {@code Shelves}, as the release compiled it. */
 final class TableExchange {
     private static final List<String> ENGINES = List.of("raft", "paxos");
 
