@@ -21,7 +21,7 @@ final class StreamPlaces {
     private final CallerShares bytes;
 
     StreamPlaces(HeapShares heap) {
-        this.bytes = new CallerShares(heap.bytesOf(HeapShares.Share.HTTP_ANSWERS));
+        this.bytes = new CallerShares(heap.bytesOf(HeapShares.Share.HTTP_STREAMS));
     }
 
     /** Returns the memory of an idle stream. */

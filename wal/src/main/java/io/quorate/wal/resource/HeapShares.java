@@ -40,7 +40,9 @@ public record HeapShares(long totalBytes) {
         HTTP_BODIES(16),
         /** The objects that large HTTP bodies are being decoded into. */
         HTTP_DECODING(4),
-        /** The HTTP answers that clients have yet to read. */
+        /** The open watches and change streams of HTTP, without the results of watches. */
+        HTTP_STREAMS(4),
+        /** The HTTP answers and the results of watches that clients have yet to read. */
         HTTP_ANSWERS(4);
 
         private final int divisor;
