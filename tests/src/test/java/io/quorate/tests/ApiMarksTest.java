@@ -133,12 +133,15 @@ class ApiMarksTest {
                         .distinct())
                 .containsOnly(
                         "CallerQuery",
+                        "CursorKeySource",
                         "Inspectable",
                         "MessageSender",
                         "NamedRequests",
                         "Permission",
                         "QueryWatch",
-                        "RequestObserver");
+                        "RequestObserver",
+                        "SealsCursors",
+                        "StoredText");
     }
 
     /** In a subclass, an inherited member type hides the user's own type of that name, and any imported one. */

@@ -14,7 +14,6 @@ import io.quorate.cli.process.FreePorts;
 import io.quorate.server.api.ClusterApi;
 import io.quorate.server.http.HttpRoute;
 import io.quorate.server.tls.TlsMaterial;
-import io.quorate.statemachine.access.Disclosure;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.route.Router;
@@ -54,7 +53,7 @@ class MarkedValuesTest {
     private static final Pattern ID = Pattern.compile("see (\\w{16}) in the log");
 
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
-    private final Logger details = (Logger) LoggerFactory.getLogger(Disclosure.class);
+    private final Logger details = (Logger) LoggerFactory.getLogger("io.quorate.withheld");
 
     @TempDir
     private Path directory;

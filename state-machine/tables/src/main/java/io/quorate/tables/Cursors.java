@@ -1,5 +1,6 @@
 package io.quorate.tables;
 
+import io.quorate.tables.CursorCipher.Part;
 import io.quorate.tables.keys.Span;
 import io.quorate.tables.keys.StoreKeys;
 import io.quorate.wal.log.Bytes;
@@ -7,7 +8,7 @@ import java.util.Base64;
 
 /**
  * A position is one byte for the direction, and then a key of the store, which names the table or index. A cursor is a position in URL-safe
- * Base64. Neither names a shard, so both survive a split.
+ * Base64, which {@link CursorCipher} has sealed from feature level 14 on. Neither names a shard, so both survive a split.
  */
 final class Cursors {
     private static final Bytes ASCENDING = Bytes.wrap(new byte[] {0});
@@ -38,8 +39,8 @@ final class Cursors {
     }
 
     /** Returns what is left of a span after a cursor. A cursor is input, so it must not lead outside the span. */
-    static Span rest(Span span, String cursor) {
-        Bytes position = parse(cursor);
+    static Span rest(Span span, String cursor, CursorSeal seal) {
+        Bytes position = seal.open(Part.CURSOR, parse(cursor));
         if (!position.startsWith(span.descending() ? DESCENDING : ASCENDING)
                 || !span.contains(StoreKeys.tail(position, 1))) {
             throw foreign();
@@ -47,7 +48,7 @@ final class Cursors {
         return span.after(StoreKeys.tail(position, 1));
     }
 
-    private static Refusal foreign() {
+    static Refusal foreign() {
         return Refusal.of(Refusal.BAD_REQUEST, "the cursor does not belong to this query");
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.tables;
 
+import io.quorate.tables.CursorCipher.Part;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.topology.api.Stable;
@@ -15,9 +16,9 @@ import java.util.stream.Stream;
  * Some rows of a {@link Range}, from {@link Reads#page}. Continue until {@code next} is empty: a page may be short, or even have no rows,
  * although more follow. Each page shows its own moment, so the pages together are not a snapshot.
  *
- * @param next the cursor of the following page. It is safe in a URL, and stays valid through restarts and splits. It is not encrypted, and
- *     may hold the key of any row in the range
- * @param order tells {@link #merge} where each row belongs; it has no other use
+ * @param next the cursor of the following page. It is safe in a URL, and stays valid through restarts and splits. From feature level 14 on, it is
+ *     encrypted, so it shows no key and cannot be forged
+ * @param order tells {@link #merge} where each row belongs; it has no other use, and is encrypted like the cursor
  * @param <R> the row
  */
 @Stable
@@ -34,6 +35,22 @@ public record Page<R>(List<R> rows, Optional<String> next, Bytes order) {
         return new Page<>(rows, next.map(Cursors::format), order.toBytes());
     }
 
+    /** Returns this plain page with its cursor and its order encrypted, if there is a key. */
+    Page<R> sealed(Optional<Bytes> key) {
+        return key.map(it -> new Page<>(
+                        rows,
+                        next.map(cursor -> Cursors.format(CursorCipher.seal(it, Part.CURSOR, Cursors.parse(cursor)))),
+                        CursorCipher.seal(it, Part.ORDER, order)))
+                .orElse(this);
+    }
+
+    private Page<R> opened(CursorSeal seal) {
+        return new Page<>(
+                rows,
+                next.map(cursor -> Cursors.format(seal.open(Part.CURSOR, Cursors.parse(cursor)))),
+                seal.open(Part.ORDER, order));
+    }
+
     /** Replaces each row, for example by a summary of it. */
     public <T> Page<T> map(Function<? super R, ? extends T> mapper) {
         return new Page<>(rows.stream().<T>map(mapper).toList(), next, order);
@@ -41,9 +58,22 @@ public record Page<R>(List<R> rows, Optional<String> next, Bytes order) {
 
     /**
      * Joins the pages that two shards have returned for the same query into one, in order and within the same limit. Pass {@code Page::merge}
-     * to {@link Schema.Builder#queryAll}.
+     * to {@link Schema.Builder#queryAll}, or call it in the function that you pass there.
+     *
+     * @throws IllegalStateException if it is called anywhere else with encrypted pages, because only replicas have their key
      */
     public Page<R> merge(Page<R> other) {
+        if (!CursorCipher.isSealed(order) && !CursorCipher.isSealed(other.order)) {
+            return mergePlain(other);
+        }
+        CursorSeal seal = CursorSeal.CURRENT.orElseThrow(SealedPageException::new);
+        // A replica below feature level 14 seals no page of its own, but must not unseal those of other shards.
+        return opened(seal)
+                .mergePlain(other.opened(seal))
+                .sealed(seal.openingKeys().findFirst());
+    }
+
+    private Page<R> mergePlain(Page<R> other) {
         // Beyond the earlier cursor, one shard has not been read.
         Optional<Bytes> end = Stream.concat(next.stream(), other.next.stream())
                 .map(Cursors::parse)

@@ -35,8 +35,11 @@ public sealed class Reads permits Writes {
     private final Optional<KeyUse> keys;
 
     private final Caller caller;
+    private final CursorSeal seal;
 
-    Reads(Layout layout, StateView view, boolean blank, Optional<KeyUse> keys, Caller caller) {
+    @SuppressWarnings("checkstyle:ParameterNumber") // It only holds them.
+    Reads(Layout layout, StateView view, boolean blank, Optional<KeyUse> keys, Caller caller, CursorSeal seal) {
+        this.seal = seal;
         this.caller = caller;
         this.keys = keys;
         this.layout = layout;
@@ -127,7 +130,7 @@ public sealed class Reads permits Writes {
     public <R extends Record> Page<R> page(Range<R> range, Optional<String> after, int limit) {
         checkReadable(range);
         StoredTable<R> stored = layout.table(range.table);
-        Span span = after.map(cursor -> Cursors.rest(range.span, cursor)).orElse(range.span);
+        Span span = after.map(cursor -> Cursors.rest(range.span, cursor, seal)).orElse(range.span);
         RawPage raw = span.page(
                 view,
                 Cursors.checkedLimit(limit),
@@ -136,12 +139,13 @@ public sealed class Reads permits Writes {
                                 new MustHaltException("an entry of " + range.index.orElseThrow() + " has no row")));
         raw.rows().forEach(row -> noteRow(range, StoreKeys.join(span.prefix(), row.key())));
         return Page.of(
-                raw.rows().stream().map(row -> stored.decode(row.row())).toList(),
-                raw.rows().stream()
-                        .map(row -> Cursors.position(span, row.key()))
-                        .toList(),
-                raw.next().map(key -> Cursors.position(span, key)),
-                limit);
+                        raw.rows().stream().map(row -> stored.decode(row.row())).toList(),
+                        raw.rows().stream()
+                                .map(row -> Cursors.position(span, row.key()))
+                                .toList(),
+                        raw.next().map(key -> Cursors.position(span, key)),
+                        limit)
+                .sealed(seal.sealingKey());
     }
 
     private Optional<Bytes> load(Range<?> range, Bytes key, Bytes value) {

@@ -28,6 +28,9 @@ public final class Refusal extends RuntimeException {
 
     /** The shard has too many undelivered messages to {@linkplain Writes#send send} another. The request may succeed later. */
     public static final String BACKLOG_FULL = "backlog-full";
+    /** The key that seals the cursors of pages has not reached the node or the shard yet. The request may succeed later. */
+    public static final String CURSOR_NOT_READY = "cursor-not-ready";
+
     /** A key belongs to another shard. */
     public static final String WRONG_SHARD = "wrong-shard";
 

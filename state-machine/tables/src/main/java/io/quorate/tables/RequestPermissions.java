@@ -4,6 +4,7 @@ import io.quorate.statemachine.access.Permission;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.RefusalText;
 import io.quorate.tables.wire.Reserved;
@@ -21,6 +22,9 @@ final class RequestPermissions {
     /** Is answered as {@link Reserved.Describe} is, but without the unready indexes, whose duplicates are values of rows. */
     static final Bytes CATALOG =
             new TupleWriter().raw(Reserved.MARK).string("CatalogQuery").toBytes();
+
+    /** Goes before the {@link CallQuery} of a limited caller, whose merge must take no page that it has made up. */
+    static final Bytes UNTRUSTED = startOf("Untrusted");
 
     private static final Bytes ACKNOWLEDGE = startOf("Acknowledge");
     private static final Bytes READ_EVENTS = startOf("ReadEvents");
@@ -66,6 +70,9 @@ final class RequestPermissions {
     }
 
     static Bytes forLimitedCaller(Bytes query) {
+        if (query.startsWith(CallQuery.START)) {
+            return StoreKeys.join(UNTRUSTED, query);
+        }
         return query.equals(CheckedCommands.DESCRIBE) ? CATALOG : query;
     }
 

@@ -16,12 +16,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The shards that a client reaches. */
 interface Shards {
     ShardClient at(Supplier<List<Bytes>> routingKeys);
+
+    /** Returns one of the shards, for a question that each can answer. */
+    CompletableFuture<ShardClient> any();
 
     /** An answer, and a handle that stays with the shard that has given it. */
     record Answer(ShardClient shard, Bytes value) {}
@@ -59,6 +63,11 @@ interface Shards {
         }
 
         @Override
+        public CompletableFuture<ShardClient> any() {
+            return CompletableFuture.completedFuture(shard);
+        }
+
+        @Override
         public Map<ShardId, Answer> queryEach(Function<ShardId, Bytes> queries) {
             ShardId id = shard.id();
             return Map.of(
@@ -87,6 +96,13 @@ interface Shards {
         @Override
         public ShardClient at(Supplier<List<Bytes>> routingKeys) {
             return router.atAll(routingKeys.get());
+        }
+
+        @Override
+        public CompletableFuture<ShardClient> any() {
+            return router.readAll(CompletableFuture::completedFuture)
+                    .thenApply(all -> List.copyOf(all.values())
+                            .get(ThreadLocalRandom.current().nextInt(all.size())));
         }
 
         @Override

@@ -3,9 +3,11 @@ package io.quorate.tables;
 import io.quorate.statemachine.access.NamedRequests;
 import io.quorate.statemachine.access.Permission;
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.CursorKeySource;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.app.RequestObserver;
 import io.quorate.statemachine.app.RequestObserver.Source;
+import io.quorate.statemachine.app.SealsCursors;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.wire.CallerQuery;
@@ -43,6 +45,7 @@ import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -67,18 +70,20 @@ import java.util.random.RandomGenerator;
  * can run a relay; give other callers {@link io.quorate.statemachine.access.RoutePermissions}. Only nodes and operators can deliver and settle messages.
  */
 @Stable
-public class TableApplication implements Application, Inspectable, MessageSender, NamedRequests {
+public class TableApplication implements Application, Inspectable, MessageSender, NamedRequests, SealsCursors {
     private final Schema schema;
     private final EmitTimes emitTimes = new EmitTimes();
     private final HandlerTimes times = new HandlerTimes();
     private final RowCheck rowCheck = new RowCheck();
     private final UnnamedKeys unnamedKeys;
+    private final CursorKeys cursorKeys;
     private final TableQueries queries;
 
     public TableApplication(Schema schema) {
         this.schema = Objects.requireNonNull(schema, "schema");
         this.unnamedKeys = new UnnamedKeys(schema);
-        this.queries = new TableQueries(schema, emitTimes, times, unnamedKeys);
+        this.cursorKeys = new CursorKeys(schema);
+        this.queries = new TableQueries(schema, emitTimes, times, unnamedKeys, cursorKeys);
     }
 
     @Override
@@ -114,6 +119,8 @@ public class TableApplication implements Application, Inspectable, MessageSender
             Messages.decode(command).ifPresent(MessageRequests::validate);
         } else if (command.startsWith(Correction.START)) {
             Corrections.validate(layout, Correction.decode(command).orElseThrow());
+        } else if (command.startsWith(CursorKeys.COMMAND)) {
+            CursorKeys.keyIn(command);
         } else if (command.startsWith(Reserved.MARK)) {
             ReservedRequests.validate(layout, Reserved.decode(command));
         } else {
@@ -171,6 +178,10 @@ public class TableApplication implements Application, Inspectable, MessageSender
             Correction correction = Correction.decode(command).orElseThrow();
             Corrections.validate(layout, correction);
             return () -> Corrections.apply(layout.table(correction.table()), correction, transaction);
+        } else if (command.startsWith(CursorKeys.COMMAND)
+                && transaction.featureLevel() >= VersionSupport.SAFE_DEFAULTS) {
+            Bytes key = CursorKeys.keyIn(command);
+            return () -> CursorKeys.store(key, transaction);
         } else if (command.startsWith(Reserved.MARK)) {
             Reserved reserved = Reserved.decode(command, transaction.featureLevel());
             ReservedRequests.validate(layout, reserved);
@@ -240,8 +251,9 @@ public class TableApplication implements Application, Inspectable, MessageSender
             StateTransaction transaction,
             KeyUse keys) {
         Function<StateTransaction, Bytes> call = state -> {
-            Writes writes = new Writes(layout, context, state, keys, emitTimes);
-            Bytes result = handler.run(request, writes);
+            CursorSeal seal = cursorKeys.ofCommand(state, refusal -> Writes.passing(refusal, context, state));
+            Writes writes = new Writes(layout, context, state, keys, emitTimes, seal);
+            Bytes result = seal.around(() -> handler.run(request, writes));
             writes.sending.finish();
             return result;
         };
@@ -296,6 +308,30 @@ public class TableApplication implements Application, Inspectable, MessageSender
     @Override
     public final Bytes answerForLimitedCaller(Bytes answer, UnaryOperator<String> shown) {
         return QueryAnswers.withRefusal(answer, refusal -> refusalForLimitedCaller(refusal, shown));
+    }
+
+    @Internal
+    @Override
+    public final void useCursorKey(CursorKeySource source) {
+        cursorKeys.use(source);
+    }
+
+    @Internal
+    @Override
+    public final void useFeatureLevel(IntSupplier level) {
+        cursorKeys.useLevel(level);
+    }
+
+    @Internal
+    @Override
+    public final Optional<Bytes> queryForMissingKey() {
+        return cursorKeys.queryForMissingKey();
+    }
+
+    @Internal
+    @Override
+    public final Optional<Bytes> commandToLogKey() {
+        return cursorKeys.commandToLogKey();
     }
 
     /** Lets a node read the pending messages. */

@@ -121,7 +121,7 @@ public final class TableClient {
     public <R> R call(Request<R> request) {
         Call<R> call = prepare(request);
         if (call.handler.kind() == Kind.QUERY_ALL) {
-            return call.merged(shards.queryAllAndWait(call.query(), consistency, preference));
+            return call.merge().await(shards.queryAllAndWait(call.query(), consistency, preference));
         }
         ShardClient shard = call.shard();
         return call.handler.kind() == Kind.QUERY
@@ -147,7 +147,7 @@ public final class TableClient {
     public <R> CompletableFuture<R> callAsync(Request<R> request) {
         Call<R> call = prepare(request);
         if (call.handler.kind() == Kind.QUERY_ALL) {
-            return shards.queryAll(call.query(), consistency, preference).thenApply(call::merged);
+            return shards.queryAll(call.query(), consistency, preference).thenCompose(call.merge()::of);
         }
         ShardClient shard = call.shard();
         return call.handler.kind() == Kind.QUERY
@@ -347,26 +347,26 @@ public final class TableClient {
             Function<ShardClient, CompletableFuture<QueryResult>> ask =
                     shard -> watched.apply(shard).query(query(), ReadConsistency.LINEARIZABLE, preference);
             if (handler.kind() == Kind.QUERY_ALL && shards instanceof Shards.Routed routed) {
-                return routed.router().readAll(ask).thenApply(answers -> mergedAnswer(answers.values()));
+                return routed.router().readAll(ask).thenCompose(answers -> mergedAnswer(answers.values()));
             }
             return ask.apply(shard()).thenApply(QueryResult::value);
         }
 
-        private Bytes mergedAnswer(Collection<QueryResult> answers) {
-            try {
-                return QueryAnswers.of(handler.results().encode(merged(answers)));
-            } catch (Refusal refusal) {
-                return QueryAnswers.of(refusal, true);
-            }
+        private CompletableFuture<Bytes> mergedAnswer(Collection<QueryResult> answers) {
+            return CompletableFuture.completedFuture(answers)
+                    .thenCompose(merge()::of)
+                    .thenApply(merged -> QueryAnswers.of(handler.results().encode(merged)))
+                    .exceptionallyCompose(failure -> failure.getCause() instanceof Refusal refusal
+                            ? CompletableFuture.completedFuture(QueryAnswers.of(refusal, true))
+                            : CompletableFuture.failedFuture(failure));
         }
 
         R answer(QueryResult answer) {
             return handler.results().decode(QueryAnswers.result(answer.value()));
         }
 
-        R merged(Collection<QueryResult> answers) {
-            List<R> each = answers.stream().map(this::answer).toList();
-            return each.stream().skip(1).reduce(each.get(0), handler::merge);
+        ShardMerge<R> merge() {
+            return new ShardMerge<>(handler, shards);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.RequestObserver.Source;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.messages.MessageRequests;
 import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.EncodedCall;
@@ -15,7 +16,8 @@ import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 
 /** Answers the queries of a {@link TableApplication}: the reserved ones itself, and the others through their handlers. Thread-safe. */
-record TableQueries(Schema schema, EmitTimes emitTimes, HandlerTimes times, UnnamedKeys unnamedKeys) {
+record TableQueries(
+        Schema schema, EmitTimes emitTimes, HandlerTimes times, UnnamedKeys unnamedKeys, CursorKeys cursorKeys) {
     Bytes answer(Bytes query, Caller caller, StateView view) {
         Optional<ShapedQuery> shaped = ShapedQuery.decode(query);
         if (shaped.isEmpty()) {
@@ -47,11 +49,13 @@ record TableQueries(Schema schema, EmitTimes emitTimes, HandlerTimes times, Unna
         Optional<KeyUse> keys = handler.kind() == Handler.Kind.QUERY_ALL
                 ? Optional.empty()
                 : Optional.of(unnamedKeys.useBy(handler, query, request));
+        CursorSeal seal = cursorKeys.ofQuery(view);
         try {
             return QueryAnswers.of(times.run(
                     handler,
                     Source.QUERY,
-                    () -> handler.run(request, new Reads(layout, view, stored.isEmpty(), keys, caller))));
+                    () -> seal.around(() ->
+                            handler.run(request, new Reads(layout, view, stored.isEmpty(), keys, caller, seal)))));
         } catch (Refusal refusal) {
             return QueryAnswers.of(refusal, shaped || encoded.isPresent());
         }
@@ -59,7 +63,12 @@ record TableQueries(Schema schema, EmitTimes emitTimes, HandlerTimes times, Unna
 
     private Bytes reserved(Layout layout, Bytes query, StateView view) {
         if (query.startsWith(CallQuery.START)) {
-            return CallQueries.answer(schema, layout, query);
+            return cursorKeys.ofMerge(view, true).around(() -> CallQueries.answer(schema, layout, query));
+        } else if (query.startsWith(RequestPermissions.UNTRUSTED)) {
+            Bytes call = StoreKeys.tail(query, RequestPermissions.UNTRUSTED.length());
+            return cursorKeys.ofMerge(view, false).around(() -> CallQueries.answer(schema, layout, call));
+        } else if (query.equals(CursorKeys.QUERY)) {
+            return cursorKeys.lacksKey(view);
         } else if (query.equals(RequestPermissions.CATALOG)) {
             return RequestPermissions.catalog(layout, view);
         } else if (query.startsWith(RowQuery.START)) {

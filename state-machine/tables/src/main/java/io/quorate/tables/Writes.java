@@ -49,8 +49,15 @@ public final class Writes extends Reads {
     private long eventRevision;
     private int events;
 
-    Writes(Layout layout, CommandContext context, StateTransaction transaction, KeyUse keys, EmitTimes emitTimes) {
-        super(layout, transaction, false, Optional.of(keys), context.caller());
+    @SuppressWarnings("checkstyle:ParameterNumber") // It only holds them.
+    Writes(
+            Layout layout,
+            CommandContext context,
+            StateTransaction transaction,
+            KeyUse keys,
+            EmitTimes emitTimes,
+            CursorSeal seal) {
+        super(layout, transaction, false, Optional.of(keys), context.caller(), seal);
         this.context = context;
         this.entry = context.entry;
         this.emitTimes = emitTimes;
@@ -249,8 +256,12 @@ public final class Writes extends Reads {
 
     /** The cause will pass, so a client tries again with the same idempotency key, and a timer or a message must not be lost. */
     private Refusal passing(Refusal refusal) {
+        return passing(refusal, context, transaction);
+    }
+
+    static Refusal passing(Refusal refusal, CommandContext context, StateTransaction transaction) {
         transaction.forgetKeyIfRefused();
-        transaction.timers().repeatIfRefused(entry.timestampMillis() + UNREADY_DELAY_MILLIS);
+        transaction.timers().repeatIfRefused(context.entry.timestampMillis() + UNREADY_DELAY_MILLIS);
         context.notePassing(refusal);
         return refusal;
     }

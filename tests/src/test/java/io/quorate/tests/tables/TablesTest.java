@@ -204,10 +204,8 @@ class TablesTest {
         List<Book> all = library.call(new ByAuthor(false, START, 100)).rows();
         Page<Book> before = library.call(new ByAuthor(false, START, 4));
         shard.deferTrims();
-        List<TableClient> halves =
-                shard.splitAt("m").stream().map(Library::client).toList();
-        Function<ByAuthor, Page<Book>> both =
-                query -> halves.get(0).call(query).merge(halves.get(1).call(query));
+        shard.splitAt("m");
+        Function<ByAuthor, Page<Book>> both = TableClient.of(Library.SCHEMA, shard.route())::call;
 
         assertThat(pages(after -> both.apply(new ByAuthor(false, after.or(before::next), 5))))
                 .containsExactly(all.subList(4, 9), all.subList(9, 14), all.subList(14, 16));

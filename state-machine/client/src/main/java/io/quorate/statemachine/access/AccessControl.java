@@ -23,7 +23,7 @@ public final class AccessControl {
 
     public AccessControl(NodeId node, Optional<AccessPolicy> policy) {
         this.audit = new AuditLog(line -> log.info("[{}] {}", node, line), System::nanoTime);
-        Logger details = LoggerFactory.getLogger(Disclosure.class);
+        Logger details = LoggerFactory.getLogger("io.quorate.withheld");
         this.disclosure = new Disclosure(node, line -> details.info("[{}] {}", node, line), System::nanoTime);
         this.policy = policy;
     }

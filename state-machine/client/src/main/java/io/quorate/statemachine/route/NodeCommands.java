@@ -16,10 +16,14 @@ public final class NodeCommands {
     private static final Bytes START =
             Bytes.wrap(new byte[] {(byte) 0xfe, 2, 'M', 'e', 's', 's', 'a', 'g', 'e', 's', 0});
 
+    /** The byte 0xfe, and the string {@code CursorKey} as an element of a tuple. A writer could choose a key that others know. */
+    private static final Bytes CURSOR_KEY =
+            Bytes.wrap(new byte[] {(byte) 0xfe, 2, 'C', 'u', 'r', 's', 'o', 'r', 'K', 'e', 'y', 0});
+
     private NodeCommands() {}
 
     public static boolean includes(Bytes command) {
-        return command.startsWith(START) || command.startsWith(CORRECTION);
+        return command.startsWith(START) || command.startsWith(CORRECTION) || command.startsWith(CURSOR_KEY);
     }
 
     /** Returns what the audit log says of a correction, which is none of the row's values. It is empty for any other command. */

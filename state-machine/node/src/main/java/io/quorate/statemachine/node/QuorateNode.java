@@ -152,6 +152,7 @@ public final class QuorateNode implements AutoCloseable {
     private final ClaimedNode claimed;
     private final EmbeddedClient client;
     private final RouteMembership routes;
+    private final CursorKeyModule cursorKey;
     /** Serves operators until the node is part of a cluster, and once it was dismissed. Guarded by this. */
     private Server waiting;
 
@@ -342,6 +343,8 @@ public final class QuorateNode implements AutoCloseable {
             modules.attach(new MessageModule(client::another));
             this.routes = new RouteMembership(client::another);
             modules.attach(routes);
+            this.cursorKey = new CursorKeyModule(new ClusterCursorKey(directory.path(), client::another));
+            modules.attach(cursorKey);
             modules.attach(duties);
             this.takeover = config.shipping().promoteAfter().map(after -> new StandbyTakeover(after, System::nanoTime));
             this.transitions = background.timer(config.node() + "-transition", Stop.INTERRUPT);
@@ -567,7 +570,7 @@ public final class QuorateNode implements AutoCloseable {
                 config.listen(),
                 config.dataDirectory(),
                 config.stores(),
-                config.applications(),
+                config.applications().preparedBy(cursorKey::supply),
                 config.raft(),
                 config.disk(),
                 config.tls(),

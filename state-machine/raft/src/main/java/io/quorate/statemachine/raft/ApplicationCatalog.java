@@ -4,12 +4,14 @@ import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The applications that a node offers, by name: each replica of a shard gets an instance of its own. */
@@ -52,6 +54,18 @@ public final class ApplicationCatalog {
         List<Supplier<Application>> all = new ArrayList<>(suppliers.values());
         all.add(application::get);
         return of(all);
+    }
+
+    /** Returns a catalog that passes each new instance to a function, before anything else uses it. */
+    @Internal
+    public ApplicationCatalog preparedBy(Consumer<Application> preparation) {
+        ApplicationCatalog prepared = new ApplicationCatalog(List.of());
+        suppliers.forEach((name, supplier) -> prepared.suppliers.put(name, () -> {
+            Application instance = supplier.get();
+            preparation.accept(instance);
+            return instance;
+        }));
+        return prepared;
     }
 
     /** Returns the names in alphabetical order. */

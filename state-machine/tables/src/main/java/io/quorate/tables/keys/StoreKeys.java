@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
  * (0, "head")                                  the catalog's version and fingerprint
  * (0, "catalog")                               the catalog
  * (0, "revisions")                             after an import or messages: what to add to an LSN, see {@link Revisions}
+ * (0, "cursor keys")                           the keys with which commands seal cursors, the newest first
  * (0, "last event")                            the revision of the newest event
  * (0, "import", row, position)                 a part of a large row, until its last one is imported
  * (0, "messages")                              the origin and the size of the MessageQueue
@@ -54,6 +55,9 @@ public final class StoreKeys {
     public static final Bytes HEAD = new TupleWriter().integer(0).string("head").toBytes();
     public static final Bytes CATALOG =
             new TupleWriter().integer(0).string("catalog").toBytes();
+    public static final Bytes CURSOR_KEYS =
+            new TupleWriter().integer(0).string("cursor keys").toBytes();
+
     static final Bytes REVISIONS =
             new TupleWriter().integer(0).string("revisions").toBytes();
     static final Bytes LAST_EVENT =

@@ -117,6 +117,7 @@ final class DrivenReplica implements AutoCloseable {
         application = site.wrapper().apply(OwnStores.bind(instance, store));
         namer = site.wrapper().apply(instance);
         unwrapped = instance;
+        DrivenCursorKey.supply(instance, () -> machine.versions().featureLevel());
         machine = new ReplicaStateMachine(
                 store, application, SessionLimits.FEATURE_LEVEL_1, beginning, EntryVerdicts.NONE, EntryJournal.NONE);
         machine.reportFailuresTo(failure -> failures.accept(failure));

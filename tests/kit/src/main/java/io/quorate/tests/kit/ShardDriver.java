@@ -137,7 +137,7 @@ public final class ShardDriver implements AutoCloseable {
 
     AppendOutcome append(LogRecord sent) {
         checkServing();
-        return leader.submit(sent, record -> halting(() -> leader.append(record)));
+        return leader.submit(sent, record -> halting(() -> DrivenCursorKey.append(leader, record)));
     }
 
     /**

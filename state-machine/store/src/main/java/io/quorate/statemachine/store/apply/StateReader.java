@@ -3,6 +3,7 @@ package io.quorate.statemachine.store.apply;
 import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
+import io.quorate.statemachine.app.SealsCursors;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.concurrent.SharedUse;
 import io.quorate.statemachine.client.wire.CallerQuery;
@@ -89,6 +90,9 @@ public final class StateReader {
         this.use = use;
         this.store = store;
         this.facts = facts;
+        if (application instanceof SealsCursors sealing) {
+            sealing.useFeatureLevel(() -> facts.get().versions().featureLevel());
+        }
     }
 
     /** @param why nothing can be read; empty if it can */
