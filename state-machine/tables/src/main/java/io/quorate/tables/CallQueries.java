@@ -12,9 +12,13 @@ import io.quorate.tables.wire.CallQuery.Kind;
 import io.quorate.tables.wire.CallQuery.Operation;
 import io.quorate.tables.wire.CallQuery.Preparation;
 import io.quorate.tables.wire.EncodedCall;
+import io.quorate.tables.wire.OmittedFields;
+import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Sha256;
+import io.quorate.wal.log.VersionSupport;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -69,14 +73,16 @@ final class CallQueries {
             return new CallQuery.Unknown("version " + layout.version() + " has dropped the command " + call.name());
         }
         try {
-            Request<?> request = (Request<?>) handler.requests().decode(fields(schema, call));
+            CallJson.Fields fields = fields(schema, call);
+            Request<?> request = (Request<?>) handler.requests().decode(fields.tuple());
             Bytes bytes = schema.encode(request);
             return description(schema, layout, handler)
                     .with(
                             bytes,
                             kind == Kind.QUERY_ALL
                                     ? List.of()
-                                    : schema.routingKeys(RoutingKeys.ofRequest(bytes), request));
+                                    : schema.routingKeys(RoutingKeys.ofRequest(bytes), request),
+                            kind == Kind.COMMAND ? fields.omitted() : OmittedFields.NONE);
         } catch (RuntimeException e) { // rowKeys() may throw anything.
             return invalid(call.name(), e);
         }
@@ -88,7 +94,8 @@ final class CallQueries {
      */
     static Optional<Bytes> requestOf(Schema schema, Layout layout, EncodedCall call, Kind kind) {
         try {
-            TupleReader in = new TupleReader(call.request());
+            OmittedFields.Split split = OmittedFields.split(call.request());
+            TupleReader in = new TupleReader(split.command());
             Optional<Handler<?, ?>> handler = find(schema.newest(), in.string())
                     .filter(found -> CALLABLE.get(found.kind()) == kind && !layout.isDropped(found.type()))
                     .filter(found -> description(schema, layout, found)
@@ -105,10 +112,20 @@ final class CallQueries {
             List<Bytes> keys = schema.routingKeys(RoutingKeys.ofRequest(bytes), request);
             boolean placed =
                     keys.get(0).equals(sent) && (!call.oneKey() || keys.stream().allMatch(sent::equals));
-            return placed ? Optional.of(bytes) : Optional.empty();
+            return placed ? Optional.of(split.omitted().appendTo(bytes)) : Optional.empty();
         } catch (RuntimeException invalid) { // The caller learns the cause from prepare().
             return Optional.empty();
         }
+    }
+
+    /** Returns the command that the leader logs in place of a client's. Below feature level 14, it drops the trailer of omitted fields. */
+    static Bytes commandToLog(Schema schema, Bytes sent, LogVersions versions) {
+        Bytes command = EncodedCall.decode(sent)
+                .flatMap(call -> requestOf(schema, schema.layout(versions.applyVersion()), call, Kind.COMMAND))
+                .orElse(sent);
+        return versions.featureLevel() >= VersionSupport.SAFE_DEFAULTS || command.startsWith(Reserved.MARK)
+                ? command
+                : OmittedFields.split(command).command();
     }
 
     /** Returns what all calls of one request share. */
@@ -136,7 +153,8 @@ final class CallQueries {
                 layout.version(),
                 schema.version() == 1 ? List.of() : handler.results().labels(handler.since(), any -> true),
                 renamedResult(schema, layout, handler),
-                kind == Kind.QUERY_ALL ? Optional.empty() : Optional.of(form));
+                kind == Kind.QUERY_ALL ? Optional.empty() : Optional.of(form),
+                List.of());
     }
 
     /** The JSON of a result changes with the shard's version, and not with its build. */
@@ -152,7 +170,7 @@ final class CallQueries {
     }
 
     /** Takes the JSON of any version, so that a field which a later one adds or renames breaks no caller. A failure is that of the newest. */
-    private static Bytes fields(Schema schema, CallQuery.Prepare call) {
+    private static CallJson.Fields fields(Schema schema, CallQuery.Prepare call) {
         List<Handler<?, ?>> versions = IntStream.iterate(
                         schema.version(), version -> version >= 1, version -> version - 1)
                 .mapToObj(version -> find(schema.layout(version), schema.firstName(call.name())))

@@ -3,6 +3,7 @@ package io.quorate.tables;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.tables.codec.FieldObserver;
 import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.wire.OmittedFields;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,7 +16,8 @@ import java.util.Set;
 /**
  * Keeps one command from erasing a field that its client does not know. Such a client leaves the field out of its request, and the handler
  * would store it as empty or zero. So if a request leaves out a field that is newer than the request itself, a row's field of that name must
- * not lose its value. A client that means to clear it sends the {@link io.quorate.tables.wire.FullForm}.
+ * not lose its value. A client that means to clear it sends the {@link io.quorate.tables.wire.FullForm}. JSON can also
+ * leave out a field before a given one, which {@link OmittedFields} then names.
  */
 final class Erasures {
     private record Field(Class<?> record, String name) {}
@@ -24,11 +26,23 @@ final class Erasures {
     private final List<String> unknown = new ArrayList<>(0);
 
     private final Set<Field> omitted = new HashSet<>();
+
+    /** Those of {@link #omitted} that come before a given field, and so are encoded as zero. */
+    private final Set<Field> skipped = new HashSet<>();
+
     private final Map<Bytes, Map<Field, Integer>> ofDeleted = new HashMap<>();
 
     /** Returns what must observe the reading of the request. */
-    FieldObserver observerOf(Handler<?, ?> handler) {
+    FieldObserver observerOf(Handler<?, ?> handler, OmittedFields trailer) {
         return new FieldObserver() {
+            @Override
+            public void zero(Class<?> record, String field, int position, int since) {
+                if (since > handler.since() && trailer.has(position, since)) {
+                    skipped.add(new Field(record, field));
+                    omitted(record, field, since);
+                }
+            }
+
             @Override
             public void omitted(Class<?> record, String field, int since) {
                 if (since > handler.since() && omitted.add(new Field(record, field))) {
@@ -52,6 +66,13 @@ final class Erasures {
         TupleReader in = new TupleReader(encoded);
         in.skip();
         handler.decode(in.observe(new FieldObserver() {
+            @Override
+            public void zero(Class<?> record, String field, int position, int since) {
+                if (skipped.contains(new Field(record, field))) {
+                    omitted(record, field, since);
+                }
+            }
+
             @Override
             public void omitted(Class<?> record, String field, int since) {
                 if (omitted.contains(new Field(record, field)) && layout.isRow(record)) {

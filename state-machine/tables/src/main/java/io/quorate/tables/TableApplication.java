@@ -22,12 +22,12 @@ import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.messages.MessageReceiver;
 import io.quorate.tables.messages.MessageRequests;
 import io.quorate.tables.messages.RefusedMessages;
-import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Correction;
 import io.quorate.tables.wire.EncodedCall;
 import io.quorate.tables.wire.FreeingCommands;
 import io.quorate.tables.wire.Messages;
+import io.quorate.tables.wire.OmittedFields;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
@@ -37,6 +37,7 @@ import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.VersionSupport;
 import java.util.List;
 import java.util.Objects;
@@ -124,18 +125,15 @@ public class TableApplication implements Application, Inspectable, MessageSender
         } else if (command.startsWith(Reserved.MARK)) {
             ReservedRequests.validate(layout, Reserved.decode(command));
         } else {
-            TupleReader in = new TupleReader(command);
+            TupleReader in = OmittedFields.readerOf(command);
             layout.loggable(Handler.nameIn(in), false).decode(in);
         }
     }
 
     @Internal
     @Override
-    public final Bytes commandToLog(Bytes command, int applyVersion) {
-        return EncodedCall.decode(command)
-                .flatMap(call ->
-                        CallQueries.requestOf(schema, schema.layout(applyVersion), call, CallQuery.Kind.COMMAND))
-                .orElse(command);
+    public final Bytes commandToLog(Bytes command, LogVersions versions) {
+        return CallQueries.commandToLog(schema, command, versions);
     }
 
     @Override
@@ -187,12 +185,13 @@ public class TableApplication implements Application, Inspectable, MessageSender
             ReservedRequests.validate(layout, reserved);
             return () -> ReservedRequests.apply(layout, reserved, entry, transaction);
         }
-        TupleReader in = new TupleReader(command);
+        OmittedFields.Split split = OmittedFields.split(command, transaction.featureLevel());
+        TupleReader in = new TupleReader(split.command());
         Handler<?, ?> handler =
                 layout.loggable(Handler.nameIn(in), entry.record().timer().isPresent());
         CommandContext context = CommandContext.of(entry, handler.name());
         if (transaction.featureLevel() >= VersionSupport.SERVICES && handler.kind() == Handler.Kind.COMMAND) {
-            in.observe(context.erasures.observerOf(handler));
+            in.observe(context.erasures.observerOf(handler, split.omitted()));
         }
         Request<?> request = handler.decode(in);
         Source source = entry.record().timer().isPresent() ? Source.TIMER : Source.COMMAND;
@@ -418,7 +417,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
     }
 
     private List<Bytes> rowsOf(Bytes command) {
-        TupleReader in = new TupleReader(command);
+        TupleReader in = OmittedFields.readerOf(command);
         try {
             Handler<?, ?> handler = schema.newest().command(in.string());
             return handler.namesRows() ? schema.storeKeys(handler.decode(in)) : List.of();
@@ -442,7 +441,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
         if (request.startsWith(Reserved.MARK)) {
             return List.of();
         }
-        TupleReader in = new TupleReader(request);
+        TupleReader in = OmittedFields.readerOf(request);
         String name = Handler.nameIn(in);
         Handler<?, ?> handler =
                 query ? schema.newest().query(name) : schema.newest().command(name);

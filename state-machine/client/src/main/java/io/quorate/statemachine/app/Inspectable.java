@@ -3,6 +3,7 @@ package io.quorate.statemachine.app;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -67,14 +68,14 @@ public interface Inspectable {
     }
 
     /** Returns what the leader validates and logs in place of a client's command. It must be deterministic, and give the sender no further right. */
-    default Bytes commandToLog(Bytes command, int applyVersion) {
+    default Bytes commandToLog(Bytes command, LogVersions versions) {
         return command;
     }
 
     /** Returns a client's command with the payload of {@link #commandToLog}. */
-    static LogRecord recordToLog(Application application, LogRecord sent, int applyVersion) {
+    static LogRecord recordToLog(Application application, LogRecord sent, LogVersions versions) {
         Bytes command = application instanceof Inspectable tables
-                ? tables.commandToLog(sent.payload(), applyVersion)
+                ? tables.commandToLog(sent.payload(), versions)
                 : sent.payload();
         return command.equals(sent.payload()) ? sent : sent.withPayload(command);
     }

@@ -6,6 +6,7 @@ import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.rows.CallJson;
 import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.EncodedCall;
+import io.quorate.tables.wire.OmittedFields;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class CallForm {
 
     CallForm(JsonCall.Source source, CallQuery.Prepared prepared, boolean routed) {
         this.source = source;
-        this.shared = prepared.with(Bytes.EMPTY, List.of());
+        this.shared = prepared.with(Bytes.EMPTY, List.of(), OmittedFields.NONE);
         this.form = prepared.form().orElseThrow();
         this.labels = Labels.of(form.request(), form.labels());
         this.results = JsonCall.ResultShape.of(prepared);
@@ -53,10 +54,12 @@ public final class CallForm {
     /** Returns empty if the JSON does not fit. It may still be that of an earlier version, and only a replica can tell. */
     public Optional<JsonCall> encode(Bytes json) {
         try {
-            Bytes fields = CallJson.request(form.request(), labels, json);
-            Bytes request = new TupleWriter().string(form.name()).raw(fields).toBytes();
-            Bytes call = new EncodedCall(form.fingerprint(), routed, request).encode();
-            CallQuery.Prepared encoded = shared.with(call, List.of(RoutingKeys.ofRequest(request)));
+            CallJson.Fields fields = CallJson.request(form.request(), labels, json);
+            Bytes request =
+                    new TupleWriter().string(form.name()).raw(fields.tuple()).toBytes();
+            Bytes sent = kind() == CallQuery.Kind.COMMAND ? fields.omitted().appendTo(request) : request;
+            Bytes call = new EncodedCall(form.fingerprint(), routed, sent).encode();
+            CallQuery.Prepared encoded = shared.with(call, List.of(RoutingKeys.ofRequest(request)), OmittedFields.NONE);
             return Optional.of(new JsonCall(source, json, encoded, Optional.of(results), System.nanoTime()));
         } catch (CodecException doesNotFit) {
             return Optional.empty();

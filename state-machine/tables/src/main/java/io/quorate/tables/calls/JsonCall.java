@@ -12,6 +12,7 @@ import io.quorate.tables.rows.CallJson;
 import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.FullForm;
+import io.quorate.tables.wire.OmittedFields;
 import io.quorate.tables.wire.RefusalText;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.ShapedQuery;
@@ -26,6 +27,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * A request that a replica or a {@link CallForm} has encoded. Its caller finds the shard of its {@link #routingKeys}, and sends it there. All steps
@@ -98,12 +100,40 @@ public final class JsonCall {
                 return outcome;
             });
         }
-        return shard.append(prepared.request(), concern, timeLeft())
-                .thenCompose(first -> FullForm.after(
-                        first,
-                        () -> TableService.description(shard).thenApply(this::fullForm),
-                        full -> shard.append(full, concern, timeLeft())))
-                .thenApply(outcome -> advised(shard, outcome));
+        Function<Bytes, CompletableFuture<AppendOutcome>> plain = command -> shard.append(command, concern, timeLeft());
+        CompletableFuture<AppendOutcome> outcome =
+                prepared.omitted().isEmpty() ? appendWith(shard, plain) : appendWithTrailer(shard, plain);
+        return outcome.thenApply(last -> advised(shard, last));
+    }
+
+    private CompletableFuture<AppendOutcome> appendWith(
+            ShardClient shard, Function<Bytes, CompletableFuture<AppendOutcome>> append) {
+        return append.apply(prepared.request()).thenCompose(first -> inFullIfUseful(first, shard, append));
+    }
+
+    /** A leader of release 0.9 rejects the trailer, and an earlier attempt may have used the idempotency key without one. */
+    private CompletableFuture<AppendOutcome> appendWithTrailer(
+            ShardClient shard, Function<Bytes, CompletableFuture<AppendOutcome>> plain) {
+        Function<Bytes, CompletableFuture<AppendOutcome>> withTrailer =
+                plain.compose(new OmittedFields(prepared.omitted())::appendTo);
+        return withTrailer
+                .apply(prepared.request())
+                .thenCompose(first -> isInvalid(first)
+                        ? appendWith(shard, plain)
+                        : inFullIfUseful(first, shard, withTrailer)
+                                .thenCompose(second -> isKeyReused(first) && second instanceof AppendOutcome.Rejected
+                                        ? appendWith(shard, plain)
+                                        : CompletableFuture.completedFuture(second)));
+    }
+
+    private CompletableFuture<AppendOutcome> inFullIfUseful(
+            AppendOutcome first, ShardClient shard, Function<Bytes, CompletableFuture<AppendOutcome>> append) {
+        return FullForm.after(first, () -> TableService.description(shard).thenApply(this::fullForm), append);
+    }
+
+    private static boolean isKeyReused(AppendOutcome outcome) {
+        return outcome instanceof AppendOutcome.Rejected rejected
+                && rejected.reason() == RejectReason.IDEMPOTENCY_KEY_REUSED;
     }
 
     private static boolean isInvalid(AppendOutcome outcome) {

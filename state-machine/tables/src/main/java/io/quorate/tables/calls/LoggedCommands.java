@@ -13,6 +13,7 @@ import io.quorate.tables.rows.CallJson;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Correction;
 import io.quorate.tables.wire.Messages;
+import io.quorate.tables.wire.OmittedFields;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -87,7 +88,7 @@ public final class LoggedCommands {
 
     /** @throws CodecException if the catalog has no such command */
     static String command(Catalog catalog, Bytes command) {
-        TupleReader in = new TupleReader(command);
+        TupleReader in = OmittedFields.readerOf(command);
         Catalog.CommandInfo info = find(catalog.commands(), Catalog.CommandInfo::loggedName, in.string());
         return named(info.name(), info.request(), in.rest());
     }

@@ -119,6 +119,8 @@ final class RecordElement extends Element.Nested {
                     in.observer.omitted(type, known.get(i).name(), since.get(i));
                 } else if (in.observer != null && !components[i].isZero(values[i])) {
                     in.observer.filled(type, known.get(i).name());
+                } else if (in.observer != null) {
+                    in.observer.zero(type, known.get(i).name(), i, since.get(i));
                 }
             } catch (CodecException e) {
                 throw e.in(known.get(i).name());

@@ -5,6 +5,7 @@ import io.quorate.tables.codec.Labels;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.wire.OmittedFields;
 import io.quorate.wal.io.TextInput;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -16,11 +17,12 @@ import java.io.IOException;
 public final class CallJson {
     private CallJson() {}
 
-    /** Returns the tuple of a request's fields. The JSON may have several lines, and no text stands for an empty object. */
-    public static Bytes request(Shape shape, Labels labels, Bytes json) {
-        TupleWriter out = new TupleWriter();
-        JsonToTuple.request((Shape.RecordOf) shape, labels, text(json)).forEach(out::raw);
-        return out.toBytes();
+    /** The tuple of a request's fields, and those of them that only stand in for a field that was left out. */
+    public record Fields(Bytes tuple, OmittedFields omitted) {}
+
+    /** Encodes a request's fields. The JSON may have several lines, and no text stands for an empty object. */
+    public static Fields request(Shape shape, Labels labels, Bytes json) {
+        return JsonToTuple.request((Shape.RecordOf) shape, labels, text(json));
     }
 
     /**

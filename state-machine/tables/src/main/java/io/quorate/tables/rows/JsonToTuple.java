@@ -12,11 +12,13 @@ import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.Shape.Field;
 import io.quorate.tables.codec.Shape.Scalar;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.wire.OmittedFields;
 import io.quorate.wal.io.TextInput;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +63,9 @@ final class JsonToTuple {
 
     private Labels labels = Labels.NONE;
 
+    /** The added fields that were left out before a given one. */
+    private final Set<OmittedFields.Place> skipped = new HashSet<>();
+
     /** Is present once a correction has given a map without one of its former keys. */
     private Optional<String> droppedKey = Optional.empty();
 
@@ -93,10 +98,12 @@ final class JsonToTuple {
     }
 
     /** The same for a request, which may have several lines, and may leave out each added field. */
-    static List<Bytes> request(Shape.RecordOf shape, Labels labels, String text) {
+    static CallJson.Fields request(Shape.RecordOf shape, Labels labels, String text) {
         return parse(text, false, converter -> {
             converter.labels = labels;
-            return converter.fields(shape);
+            TupleWriter tuple = new TupleWriter();
+            converter.fields(shape).forEach(tuple::raw);
+            return new CallJson.Fields(tuple.toBytes(), new OmittedFields(List.copyOf(converter.skipped)));
         });
     }
 
@@ -194,12 +201,16 @@ final class JsonToTuple {
     }
 
     private List<Bytes> completed(Shape.RecordOf record, Bytes[] elements, IntFunction<FormerValues> former) {
-        int given = 0;
+        int given = elements.length;
+        while (given > 0 && elements[given - 1] == null) {
+            given--;
+        }
         for (int i = 0; i < elements.length; i++) {
             if (elements[i] == null) {
                 elements[i] = omitted(record, i, former.apply(i));
-            } else {
-                given = i + 1;
+                if (i < given && labels.addedIn(record, i) > 0) {
+                    skipped.add(new OmittedFields.Place(i, labels.addedIn(record, i)));
+                }
             }
         }
         return List.of(elements).subList(0, asGiven ? given : elements.length);

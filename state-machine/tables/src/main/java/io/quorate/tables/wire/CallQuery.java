@@ -57,6 +57,7 @@ public record CallQuery(Question question) {
      * @param resultLabels none from a replica of 0.8
      * @param renamedResult the result's shape with the names of the shard's version, if {@code shapes} may have other ones
      * @param form none for a query on all shards, or from a replica of 0.8
+     * @param omitted what the caller appends to a command. A replica of 0.9 names no field
      */
     public record Prepared(
             Kind kind,
@@ -67,11 +68,13 @@ public record CallQuery(Question question) {
             int shardVersion,
             List<Label> resultLabels,
             Optional<Shape> renamedResult,
-            Optional<Form> form)
+            Optional<Form> form,
+            List<OmittedFields.Place> omitted)
             implements Preparation {
         /** Returns the same for another request of this name. */
-        public Prepared with(Bytes other, List<Bytes> keys) {
-            return new Prepared(kind, other, shapes, keys, version, shardVersion, resultLabels, renamedResult, form);
+        public Prepared with(Bytes other, List<Bytes> keys, OmittedFields left) {
+            return new Prepared(
+                    kind, other, shapes, keys, version, shardVersion, resultLabels, renamedResult, form, left.places());
         }
     }
 

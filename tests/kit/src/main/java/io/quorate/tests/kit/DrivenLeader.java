@@ -124,7 +124,8 @@ final class DrivenLeader implements AutoCloseable {
 
     /** Checks a client's command, and has it logged. If the check rejects it, only a repeat is logged, so that it gets its first result. */
     AppendOutcome submit(LogRecord sent, Function<LogRecord, AppendOutcome> logging) {
-        LogRecord record = Inspectable.recordToLog(replica.unwrapped(), sent, applyVersion());
+        LogRecord record = Inspectable.recordToLog(
+                replica.unwrapped(), sent, replica.machine().versions());
         Optional<Rejected> objection;
         try {
             objection = objection(replica, record.payload());

@@ -10,6 +10,7 @@ import io.quorate.statemachine.store.replica.NamedKeys;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.RejectReason;
@@ -80,7 +81,7 @@ final class AppendValidation {
 
     /** Asks the application, and returns what acts on its answers. */
     private Runnable check(List<PendingAppend> group, boolean prefixOnly, Supplier<Optional<Rejected>> refusal) {
-        int version = applyVersion();
+        LogVersions versions = shard.state().facts().versions();
         OwnedKeys owned = shard.state().facts().ownedKeys();
         // A change of the keys is a barrier in the batcher, so what is submitted after it sees the new rules here.
         BooleanSupplier keysChanged =
@@ -90,7 +91,7 @@ final class AppendValidation {
         List<Objection> objections = new ArrayList<>(0);
         for (PendingAppend append : group) {
             append.sendAgainIf(keysChanged);
-            Optional<Rejected> objection = check.objection(append, version, owned);
+            Optional<Rejected> objection = check.objection(append, versions, owned);
             if (objection.isPresent()) {
                 objections.add(new Objection(append, objection.get()));
             } else if (prefixOnly && !objections.isEmpty()) {
@@ -110,7 +111,10 @@ final class AppendValidation {
                 batcher.append(passed);
             }
             if (!objections.isEmpty()) {
-                settle(objections, () -> version != applyVersion() || keysChanged.getAsBoolean(), refusal);
+                settle(
+                        objections,
+                        () -> versions.applyVersion() != applyVersion() || keysChanged.getAsBoolean(),
+                        refusal);
             }
         };
     }

@@ -10,6 +10,7 @@ import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.ship.OwnedKeys;
 import java.util.Optional;
 
@@ -35,7 +36,7 @@ final class CommandCheck {
     }
 
     /** Gives a command the form in which it is logged, and checks it. Passes the records of sessions unchecked, and checks only the keys of a timer's. */
-    Optional<Rejected> objection(PendingAppend append, int applyVersion, OwnedKeys owned) {
+    Optional<Rejected> objection(PendingAppend append, LogVersions versions, OwnedKeys owned) {
         LogRecord record = append.record();
         if (record.kind() != EntryKind.USER) {
             return Optional.empty();
@@ -44,9 +45,9 @@ final class CommandCheck {
             return NamedKeys.objectionToTimer(application, owned, record);
         }
         try {
-            append.logAs(Inspectable.recordToLog(application, record, applyVersion));
+            append.logAs(Inspectable.recordToLog(application, record, versions));
             Bytes command = append.record().payload();
-            application.validate(command, applyVersion);
+            application.validate(command, versions.applyVersion());
             Optional<Rejected> objection = NamedKeys.objectionToCommand(application, owned, command);
             failures.succeeded();
             return objection;
