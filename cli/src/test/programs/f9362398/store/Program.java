@@ -7,6 +7,7 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.logapp.LogCommand;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.route.Router;
@@ -29,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Uses an application on the store and a route. The arguments are the file for the results, a directory, and two free addresses. */
+/** Uses an application on the store, a route and a log. The arguments are the file for the results, a directory, and two free addresses. */
 public final class Program {
     private static final ShardId LOW = new ShardId("low");
     private static final ShardId HIGH = new ShardId("high");
@@ -112,6 +113,7 @@ public final class Program {
                 .bootstrap(List.of(args[2]))
                 .initialShard("low", "counts")
                 .initialShard("high", "counts", Consensus.of("paxos"))
+                .initialShard("audit", "log")
                 .initialRoute("words", new KeyRanges(List.of(new KeyRanges.Range("", "m", LOW), new KeyRanges.Range("m", "", HIGH))));
         try (QuorateServer server = QuorateServer.builder(builder).start();
                 QuorateClient client = QuorateClient.of(args[2])) {
@@ -121,6 +123,8 @@ public final class Program {
             Results.show("keys of two shards", append(router.atAll(List.of(utf8("a"), utf8("z"))), "count a z"));
             Results.fails("no keys", () -> router.atAll(List.of()));
             listen(server.node(), router);
+            AppendOutcome logged = client.shard(new ShardId("audit")).appendAndWait(LogCommand.append(utf8("line")).encode());
+            Results.show("log", LogCommand.append(utf8("line")).encode(), logged instanceof AppendOutcome.Committed);
             Results.show("serving", server.isServing());
         }
         Results.save(args[0]);

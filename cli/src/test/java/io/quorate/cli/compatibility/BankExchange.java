@@ -77,14 +77,33 @@ final class BankExchange {
                 .isTrue();
     }
 
-    /** Moves the leaders of the two shards to these nodes. One build sends money each way, and the other sees it arrive. */
+    /** Moves the leaders of the two shards to these nodes. One build sends money each way, and the other repeats a call and sees it arrive. */
     void exchange(Build writer, Build reader, String lowLeader, String highLeader) throws IOException {
         eventually().untilAsserted(() -> run(writer, "leader transfer low " + lowLeader));
         eventually().untilAsserted(() -> run(writer, "leader transfer high " + highLeader));
-        run(writer, "tables call bank Transfer {\"from\":\"amy\",\"to\":\"zed\",\"cents\":5}");
+        String keyed = "tables call bank Transfer {\"from\":\"amy\",\"to\":\"zed\",\"cents\":5} --idempotency-key k"
+                + exchanges;
+        long lsn = run(writer, keyed).path("lsn").asLong();
+        assertThat(run(reader, keyed).path("lsn").asLong())
+                .as("the LSN of a repeated call")
+                .isPositive()
+                .isEqualTo(lsn);
         run(writer, "tables call bank Transfer {\"from\":\"zed\",\"to\":\"amy\",\"cents\":3}");
         exchanges++;
         awaitGain(reader, "amy", "zed", 2L * exchanges);
+        correctRows(writer, reader);
+    }
+
+    /** One build inserts a row in each shard, and the other counts them. */
+    private void correctRows(Build writer, Build reader) throws IOException {
+        for (String name : List.of("bob", "yan")) {
+            run(writer, "tables put bank accounts {\"name\":\"" + name + exchanges + "\",\"cents\":7}");
+        }
+        assertThat(run(reader, "tables scan bank accounts --where cents=7 --count")
+                        .path("count")
+                        .asInt())
+                .as("the inserted rows")
+                .isEqualTo(2 * exchanges);
     }
 
     /** Raises one shard after the other, so that messages also travel between two feature levels. */
@@ -103,6 +122,7 @@ final class BankExchange {
         exchange(Build.current(), release, "n3", "n3");
         List<String> gains = gains();
         awaitGain(Build.current(), "ann", "zoe", Long.parseLong(gains.get(gains.size() - 1)));
+        assertThat(run(Build.current(), "tables lost bank").required("losses")).isEmpty();
         for (String shard : List.of("low", "high")) {
             eventually().untilAsserted(() -> run(Build.current(), "verify " + shard));
         }

@@ -22,7 +22,7 @@ class ReleaseProgramsTest {
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"tables", "store", "own-state", "gossip"})
+    @ValueSource(strings = {"tables", "upgrade", "store", "own-state", "gossip"})
     void aProgramOfTheLastReleaseHasTheSameResultsOnThisBuild(String name) throws Exception {
         UserProgram program = UserProgram.compile(Baselines.RELEASE + "/" + name, API, directory);
         List<String> expected = program.run(Build.release(directory).classPath());

@@ -314,6 +314,9 @@ class ReleaseUpgradeTest {
                                 .containsExactly("true", "true", "true"));
         exchangeOnPaxosAndGossip(writer, reader, shard);
         levelNine.exchange(writer, reader, shard);
+        assertThat(reader.run("backup verify @/backup-" + shard, directory).path("provenRoutes"))
+                .extracting(JsonNode::asText)
+                .contains("bank");
         tables.exchange(writer, reader);
     }
 
