@@ -12,6 +12,7 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.tables.Index;
 import io.quorate.tables.Request;
 import io.quorate.tables.Schema;
@@ -19,8 +20,15 @@ import io.quorate.tables.Table;
 import io.quorate.tables.TableApplication;
 import io.quorate.tables.TableClient;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.apply.BatchSequencer;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.IdempotencyKey;
+import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.log.WriterId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
@@ -36,6 +44,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -57,7 +67,6 @@ class PurgeTest {
 
     private static LocalCluster nodes;
     private static QuorateClient client;
-    private static QuorateClient otherClient;
 
     /** Its commands answer with the row, so that sessions and idempotency keys store it. */
     public static final class People extends TableApplication {
@@ -103,13 +112,11 @@ class PurgeTest {
         nodes.start(4);
         nodes.run("nodes add " + nodes.address(4));
         client = nodes.client();
-        otherClient = nodes.client();
     }
 
     @AfterAll
     static void stop() throws IOException {
         client.close();
-        otherClient.close();
         nodes.close();
     }
 
@@ -139,13 +146,11 @@ class PurgeTest {
         people.call(small, new IdempotencyKey("small"));
         people.call(large, new IdempotencyKey("large"));
         people.call(kept);
-        people.call(small); // This client stays idle, so its session keeps the result.
         nodes.run("snapshot take " + engine);
         nodes.run("peers add " + engine + " " + nodes.address(3));
         nodes.eventually("snapshot take " + engine);
-        TableClient remover = TableClient.of(People.SCHEMA, otherClient.shard(new ShardId(engine)));
-        remover.call(new Remove(large.name()));
-        remover.call(new Remove(small.name()));
+        people.call(new Remove(large.name()));
+        people.call(new Remove(small.name()));
         assertThat(filesWith(small.name())).anyMatch(file -> file.contains("MANIFEST"));
         assertThat(filesWith(small.email())).anyMatch(file -> file.endsWith(".sst"));
         assertThat(filesWith(large.note())).anyMatch(file -> file.endsWith(".blob"));
@@ -179,6 +184,33 @@ class PurgeTest {
         try (ClusterAdmin admin = nodes.admin()) {
             return admin.typed().leader(new ShardId(shard)).appliedLsn();
         }
+    }
+
+    @Test
+    void aResultThatItsWriterHasNotAcknowledgedIsErasedAndItsRetryIsNotAppliedAgain() throws IOException {
+        TableClient people = create("session", "--nodes n1");
+        people.call(new Add("bob", "", ""));
+        ManagedShard shard = nodes.shard("n1", new ShardId("session"));
+        Function<LogRecord, AppendOutcome> append =
+                record -> shard.append(record, WriteConcern.MAJORITY, LocalCluster.TIMEOUT)
+                        .join();
+        Committed opened = (Committed)
+                append.apply(LogRecord.sessionless(EntryKind.SESSION_OPEN, BatchSequencer.sessionOpenPayload(600_000)));
+        WriterId writer = new WriterId(opened.lsn().value());
+        TableClient retrying = TableClient.of(
+                People.SCHEMA,
+                command -> append.apply(LogRecord.of(EntryKind.USER, writer, 1, 0, command)),
+                UnaryOperator.identity());
+        Add ann = new Add("ann", "", mark(30));
+        retrying.call(ann);
+        people.call(new Remove("ann"));
+        assertThat(retrying.call(ann).note()).isEqualTo(ann.note());
+
+        nodes.run("snapshot take session --purge");
+
+        assertThat(filesWith(ann.note())).isEmpty();
+        assertThatThrownBy(() -> retrying.call(ann)).hasMessageContaining("erased its result");
+        assertThat(people.call(new Has("ann"))).isFalse();
     }
 
     @Test
