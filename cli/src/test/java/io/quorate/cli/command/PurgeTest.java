@@ -143,9 +143,11 @@ class PurgeTest {
         Add large = new Add("b", "", mark(300_000));
         Add kept = new Add("c", "", mark(300_000));
         List<String> marks = List.of(small.name(), small.email(), small.note(), large.note());
+        people.call(kept);
+        nodes.run(
+                "snapshot take " + engine); // The next table then begins with the marked key, which the MANIFEST lists.
         people.call(small, new IdempotencyKey("small"));
         people.call(large, new IdempotencyKey("large"));
-        people.call(kept);
         nodes.run("snapshot take " + engine);
         nodes.run("peers add " + engine + " " + nodes.address(3));
         nodes.eventually("snapshot take " + engine);
