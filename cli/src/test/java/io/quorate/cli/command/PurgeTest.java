@@ -239,9 +239,10 @@ class PurgeTest {
     void theJournalsOfMessagesAreNamedUntilTheyAreDiscarded() throws IOException {
         TableClient people = create("guests", "--nodes n1");
         String note = mark(30);
-        people.call(new Invite("ann", "bob", note));
-        await().atMost(LocalCluster.TIMEOUT).until(() -> people.call(new Has("bob")));
-        people.call(new Remove("bob"));
+        String guest = mark(30);
+        people.call(new Invite("ann", guest, note));
+        await().atMost(LocalCluster.TIMEOUT).until(() -> people.call(new Has(guest)));
+        people.call(new Remove(guest));
         await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> nodes.replicas("guests")
                         .getFirst()
@@ -256,6 +257,9 @@ class PurgeTest {
         nodes.run("snapshot take guests --purge --discard-journals");
 
         assertThat(filesWith(note)).isEmpty();
+        assertThat(filesWith(guest)).as("files with the message's routing key").isEmpty();
+        people.call(new Invite("ann", "bob", ""));
+        await().atMost(LocalCluster.TIMEOUT).until(() -> people.call(new Has("bob")));
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.quorate.tables.Schema;
 import io.quorate.tables.Table;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Messages.Message;
 import io.quorate.tables.wire.Messages.ReadLost;
 import io.quorate.tables.wire.Reserved.RawPage;
@@ -178,6 +179,10 @@ abstract class PostalRouteFixture {
             route.serve(name, shard);
         } else if (choice < 147 && List.of(A, B).contains(name)) {
             route.split(name, name.equals(A) ? "d" : "t");
+        } else if (choice < 155
+                && shard.featureLevel() >= VersionSupport.SAFE_DEFAULTS
+                && shard.ledger().inUse()) {
+            shard.append(new Messages.EraseRoutingKeys().encode(), route.nowMillis);
         } else if (choice < 600) {
             route.links.get(name).step();
         } else if (!route.underWay.isEmpty()) {

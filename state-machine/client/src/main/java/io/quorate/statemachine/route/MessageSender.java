@@ -105,6 +105,9 @@ public interface MessageSender {
         /** Returns true if it has sent messages, and has never had several receivers. */
         boolean hasSentOnlyToItself();
 
+        /** Returns the command that erases the routing keys of the last messages from the shard's counts, if these have any. */
+        Optional<Bytes> erasureOfRoutingKeys();
+
         /** Returns the messages in the order of their positions, and reads them page by page. */
         Iterator<Pending> pending();
 

@@ -2,6 +2,8 @@ package io.quorate.tables.calls;
 
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.statemachine.route.MessageSender.UndeliveredQueue.Pending;
+import io.quorate.tables.messages.MessageLedger;
+import io.quorate.tables.messages.StandInKeys;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
@@ -28,6 +30,13 @@ public record PendingMessages(UnaryOperator<Bytes> query) implements MessageSend
         Messages.Collected head =
                 Messages.Collected.CODEC.decode(query.apply(new Messages.Collect(List.of()).encode()));
         return head.hasSent() && !head.routed();
+    }
+
+    @Override
+    public Optional<Bytes> erasureOfRoutingKeys() {
+        return new StandInKeys(MessageLedger.decode(query.apply(MessageLedger.query()))).areNeeded()
+                ? Optional.of(new Messages.EraseRoutingKeys().encode())
+                : Optional.empty();
     }
 
     @Override

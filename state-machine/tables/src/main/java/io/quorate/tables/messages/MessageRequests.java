@@ -85,6 +85,10 @@ public final class MessageRequests {
         return levelObjection(transaction)
                 .or(() -> !MessageQueue.isCounting(transaction) && needsCounting(command)
                         ? needsLevel("the counts of messages", VersionSupport.SERVICES)
+                        : Optional.empty())
+                .or(() -> command instanceof Messages.EraseRoutingKeys
+                                && transaction.featureLevel() < VersionSupport.SAFE_DEFAULTS
+                        ? needsLevel("the stand-ins for routing keys", VersionSupport.SAFE_DEFAULTS)
                         : Optional.empty());
     }
 
@@ -147,6 +151,7 @@ public final class MessageRequests {
                 boolean applied = MessageJournal.APPLIED.forget(rule, nowMillis, transaction, row -> {});
                 return Optional.of(Forget.ANSWER.encode(sent || applied));
             }
+            case Messages.EraseRoutingKeys _ -> new StandInKeys(MessageLedger.of(transaction)).store(transaction);
             case Hold hold -> MessageHolds.set(hold.id(), hold.millis(), entry, transaction);
             case Release release -> MessageHolds.set(release.id(), 0, entry, transaction);
         }

@@ -66,7 +66,7 @@ public final class SenderChannels {
                 .orElse(new Channel(receiver, keys, List.of(), List.of()));
     }
 
-    private static void store(StateTransaction transaction, Channel channel) {
+    static void store(StateTransaction transaction, Channel channel) {
         transaction.put(key(channel.receiver().log(), channel.keys()), Channel.CODEC.encode(channel));
     }
 

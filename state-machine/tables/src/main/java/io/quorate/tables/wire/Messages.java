@@ -239,6 +239,9 @@ public final class Messages {
         public static final TupleCodec<Boolean> ANSWER = Codecs.NEWEST.of(Boolean.class);
     }
 
+    /** A command of a purge that replaces the routing keys in the shard's ledger. It needs feature level 14. */
+    public record EraseRoutingKeys() implements Bookkeeping {}
+
     /** The last entry that all standbys of a shard have. */
     public record Standbys(String shard, long lsn) {}
 

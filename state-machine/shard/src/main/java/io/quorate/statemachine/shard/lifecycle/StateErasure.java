@@ -15,6 +15,7 @@ import io.quorate.wal.log.VersionSupport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Deletes the copies of rows that Quorate keeps in a shard's state, through entries of the log. It runs on the leader, and blocks. */
 record StateErasure(AppliedState state, ShardAppends appends, Duration timeout) {
@@ -32,11 +33,17 @@ record StateErasure(AppliedState state, ShardAppends appends, Duration timeout) 
             }
         }
         StateFacts facts = state.facts();
+        Optional<Bytes> routingKeys = state.application() instanceof MessageSender sender
+                ? sender.queue(query -> state.reader().query(query).value()).erasureOfRoutingKeys()
+                : Optional.empty();
         if (facts.versions().featureLevel() >= VersionSupport.SAFE_DEFAULTS) {
+            routingKeys.ifPresent(command -> commit(LogRecord.sessionless(EntryKind.USER, command)));
             eraseResults();
-        } else if (facts.idempotencyBytes() > 0 || facts.openSessions() > 0) {
-            remains.add("the stored results of commands stay below feature level " + VersionSupport.SAFE_DEFAULTS
-                    + "; run 'quorate shards upgrade " + state.descriptor().shard() + "', and purge again");
+        } else if (facts.idempotencyBytes() > 0 || facts.openSessions() > 0 || routingKeys.isPresent()) {
+            remains.add(
+                    "the stored results of commands and the routing keys of the last messages stay below feature level "
+                            + VersionSupport.SAFE_DEFAULTS + "; run 'quorate shards upgrade "
+                            + state.descriptor().shard() + "', and purge again");
         }
         return remains;
     }
