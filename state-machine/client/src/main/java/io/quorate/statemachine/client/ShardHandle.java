@@ -173,7 +173,9 @@ final class ShardHandle implements ShardClient {
                 System.nanoTime() + ClientConfig.checkTimeout(timeout).toNanos();
         PendingAppend append = new PendingAppend(command, concern, conditions, order, deadlineNanos, future);
         int bytes = append.length();
-        Optional<Rejected> refusal = admit(bytes, future, deadlineNanos);
+        Optional<Rejected> refusal = append.maxLength() > LogRecord.MAX_BYTES
+                ? tooLarge(append.maxLength())
+                : admit(bytes, future, deadlineNanos);
         if (refusal.isPresent()) {
             return Optional.of(CompletableFuture.completedFuture(refusal.get()));
         }
@@ -188,14 +190,16 @@ final class ShardHandle implements ShardClient {
         return Optional.of(append.future());
     }
 
+    private Optional<Rejected> tooLarge(int bytes) {
+        long most = Math.min(LogRecord.MAX_BYTES, loop.admission().maxBytes());
+        return Optional.of(new Rejected(RejectReason.TOO_LARGE, "request of " + bytes + " bytes, at most " + most));
+    }
+
     /** Takes room for a request; empty if it was taken. */
     private Optional<Rejected> admit(int bytes, CompletableFuture<?> future, long deadlineNanos) {
-        int maxBytes = LogRecord.MAX_BYTES;
         Admission admission = loop.admission();
-        if (bytes > maxBytes || bytes > admission.maxBytes()) {
-            return Optional.of(new Rejected(
-                    RejectReason.TOO_LARGE,
-                    "request of " + bytes + " bytes, at most " + Math.min(maxBytes, admission.maxBytes())));
+        if (bytes > LogRecord.MAX_BYTES || bytes > admission.maxBytes()) {
+            return tooLarge(bytes);
         }
         Optional<Rejected> behind =
                 future instanceof AnswerFuture ? loop.admitCallback(deadlineNanos) : Optional.empty();
@@ -378,13 +382,13 @@ final class ShardHandle implements ShardClient {
         List<Append> fit = send.appends();
         boolean tooLarge = false;
         for (Append append : fit) {
-            tooLarge |= append.length() > max;
+            tooLarge |= append.record().length() > max;
         }
         if (tooLarge) {
             fit = reject(
                     send.address(),
                     fit,
-                    append -> append.length() > max,
+                    append -> append.record().length() > max,
                     new Rejected(
                             RejectReason.TOO_LARGE,
                             "node " + send.address() + " takes records of " + max + " bytes at most"));

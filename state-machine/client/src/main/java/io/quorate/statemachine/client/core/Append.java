@@ -109,12 +109,14 @@ public class Append {
         return deadlineNanos;
     }
 
-    /** Bytes that it takes on the wire, at most. */
+    /** Bytes that it takes of the client's limit. */
     public final int length() {
-        return LogRecord.HEADER_BYTES
-                + conditions.length()
-                + LogRecord.predecessorBytes(keys.keys().size())
-                + command.length();
+        return LogRecord.HEADER_BYTES + conditions.length() + command.length();
+    }
+
+    /** Returns the bytes that it takes on the wire if each of its keys has a predecessor. */
+    public final int maxLength() {
+        return length() + LogRecord.predecessorBytes(keys.keys().size());
     }
 
     final boolean isMeantFor(UUID group) {

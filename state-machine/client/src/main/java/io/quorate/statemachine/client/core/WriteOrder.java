@@ -31,12 +31,12 @@ final class WriteOrder {
 
     /** Whether nothing may follow this append in its message. */
     boolean endsMessage(Append append) {
-        return strict && (append.length() > acceptedBytes || append.isConditional());
+        return strict && (append.maxLength() > acceptedBytes || append.isConditional());
     }
 
     /** The current leader committed this append. */
     void accepted(Append append) {
-        acceptedBytes = Math.max(acceptedBytes, append.length());
+        acceptedBytes = Math.max(acceptedBytes, append.maxLength());
     }
 
     /** Each node has a limit of its own. */

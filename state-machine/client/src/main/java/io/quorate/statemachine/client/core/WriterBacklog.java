@@ -164,13 +164,13 @@ final class WriterBacklog {
 
         /** True if one more fits; a single one always does. */
         boolean fits(Append append) {
-            full |= !appends.isEmpty() && (appends.size() >= maxRequests || bytes + append.length() > maxBytes);
+            full |= !appends.isEmpty() && (appends.size() >= maxRequests || bytes + append.maxLength() > maxBytes);
             return !full;
         }
 
         void add(Append append) {
             appends.add(append);
-            bytes += append.length();
+            bytes += append.maxLength();
             full |= order.endsMessage(append);
         }
     }
