@@ -185,6 +185,8 @@ class OptionValuesTest {
             Map.entry("--token-file", FILES_TO_READ),
             Map.entry("--hosts", List.of("a b", "here:7001", "n9=here", "n1=here", "")),
             Map.entry("--directory", List.of("/etc/passwd", "/etc")),
+            Map.entry("--other-token-file", FILES_TO_READ),
+            Map.entry("--other-tls-ca", FILES_TO_READ),
             Map.entry("--tls-ca", FILES_TO_READ));
 
     /** Any text is right, or what is wrong shows together with others only. */
@@ -198,6 +200,8 @@ class OptionValuesTest {
             "--drop",
             "--prefix",
             "--route-key",
+            "--other-tls-cert",
+            "--other-tls-key",
             "--tls-cert",
             "--tls-key");
 
