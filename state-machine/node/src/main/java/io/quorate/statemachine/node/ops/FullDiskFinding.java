@@ -3,7 +3,7 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
-import io.quorate.statemachine.shard.lifecycle.DiskUsage;
+import io.quorate.statemachine.shard.lifecycle.HeldSpace;
 import io.quorate.statemachine.store.health.DiskSpace;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -22,7 +22,7 @@ final class FullDiskFinding {
 
     private FullDiskFinding() {}
 
-    static ClusterFinding of(NodeId node, DiskUsage usage) {
+    static ClusterFinding of(NodeId node, HeldSpace usage) {
         List<Part> parts = partsOf(usage).stream()
                 .filter(part -> part.bytes() >= MEBIBYTE)
                 .sorted(Comparator.comparingLong(Part::bytes).reversed())
@@ -49,9 +49,9 @@ final class FullDiskFinding {
                 : free + ", and a replica has run out of space";
     }
 
-    private static List<Part> partsOf(DiskUsage usage) {
+    private static List<Part> partsOf(HeldSpace usage) {
         List<Part> parts = new ArrayList<>();
-        for (DiskUsage.Replica replica : usage.replicas()) {
+        for (HeldSpace.Replica replica : usage.replicas()) {
             String shard = replica.shard().value();
             NextAction slots = NextAction.inspect(
                     "Let the readers of the slots catch up, or drop their slots.", "slots", "list", shard);
@@ -68,7 +68,7 @@ final class FullDiskFinding {
         return parts;
     }
 
-    private static Part stateOf(DiskUsage.Replica replica) {
+    private static Part stateOf(HeldSpace.Replica replica) {
         List<NextAction> steps = new ArrayList<>();
         String name = "shard " + replica.shard();
         if (replica.hasMessages()) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.shard.lifecycle.DiskUsage;
+import io.quorate.statemachine.shard.lifecycle.HeldSpace;
 import io.quorate.statemachine.store.health.DiskSpace;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -16,13 +16,13 @@ class FullDiskFindingTest {
 
     @Test
     void theLargestHoldersComeFirstEachWithItsStep() {
-        List<DiskUsage.Replica> replicas = List.of(
-                new DiskUsage.Replica(ShardId.METADATA, MIB / 2, 0, false),
-                new DiskUsage.Replica(new ShardId("shop"), 200 * MIB, 0, true),
-                new DiskUsage.Replica(new ShardId("users"), 5 * MIB, 300 * MIB, false));
+        List<HeldSpace.Replica> replicas = List.of(
+                new HeldSpace.Replica(ShardId.METADATA, MIB / 2, 0, false),
+                new HeldSpace.Replica(new ShardId("shop"), 200 * MIB, 0, true),
+                new HeldSpace.Replica(new ShardId("users"), 5 * MIB, 300 * MIB, false));
 
         ClusterFinding finding = FullDiskFinding.of(
-                new NodeId("n1"), new DiskUsage(new DiskSpace(60 * MIB, 64 * MIB), replicas, 30 * MIB, 90 * MIB, 0));
+                new NodeId("n1"), new HeldSpace(new DiskSpace(60 * MIB, 64 * MIB), replicas, 30 * MIB, 90 * MIB, 0));
 
         assertThat(finding.message())
                 .isEqualTo("the disk of n1 is full: it has 60 MiB free, and takes writes again at 128 MiB. It holds"

@@ -157,8 +157,8 @@ public final class HostSpace {
     }
 
     /** Measures what holds the space of the disk. It reads the directories of all replicas. */
-    public DiskUsage usage() {
-        return DiskUsage.of(directory, served, disk);
+    public HeldSpace usage() {
+        return HeldSpace.of(directory, served, disk);
     }
 
     /** Returns why a shard that this node leads takes no writes because of the log that it retains. */

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param setAsideBytes the replicas that were set aside
  * @param otherBytes all else on the file system: the chunks of striped files, the node's small files, and the files of other programs
  */
-public record DiskUsage(DiskSpace space, List<Replica> replicas, long logBytes, long setAsideBytes, long otherBytes) {
+public record HeldSpace(DiskSpace space, List<Replica> replicas, long logBytes, long setAsideBytes, long otherBytes) {
 
     /**
      * The files of one replica.
@@ -31,11 +31,11 @@ public record DiskUsage(DiskSpace space, List<Replica> replicas, long logBytes, 
      */
     public record Replica(ShardId shard, long stateBytes, long slotBytes, boolean hasMessages) {}
 
-    public DiskUsage {
+    public HeldSpace {
         replicas = List.copyOf(replicas);
     }
 
-    static DiskUsage of(HostDirectory directory, ServedReplicas served, DiskGuard disk) {
+    static HeldSpace of(HostDirectory directory, ServedReplicas served, DiskGuard disk) {
         FileSizes files = new FileSizes();
         List<Replica> replicas = new ArrayList<>();
         for (ServedReplicas.Served hosted : served.all()) {
@@ -53,7 +53,7 @@ public record DiskUsage(DiskSpace space, List<Replica> replicas, long logBytes, 
         Path setAside = directory.root().resolve(SetAsideDirectory.NAME);
         long setAsideBytes = files.add(setAside);
         long otherBytes = Math.max(0, disk.usedBytes() - files.totalBytes());
-        return new DiskUsage(disk.space(), replicas, logBytes, setAsideBytes, otherBytes);
+        return new HeldSpace(disk.space(), replicas, logBytes, setAsideBytes, otherBytes);
     }
 
     private static Replica measure(
