@@ -19,7 +19,7 @@ public record ShownOutput(String text) {
             Map.entry("127\\.\\d+\\.\\d+\\.\\d+:\\d+", "ADDRESS"),
             Map.entry("release \\S+, commit \\S+", "BUILD"),
             Map.entry("(?<= )/\\S+", "PATH"),
-            Map.entry("on n\\d, (concern \\w+), token \\S+", "on NODE, $1, token TOKEN"),
+            Map.entry("on n\\d, (concern [\\w=]+), token \\S+", "on NODE, $1, token TOKEN"),
             Map.entry("\\b(lsn|epoch|entry|entries|index|to|log:) \\d+( of \\d+)?\\b", "$1 NUMBER"),
             Map.entry("\"(version|token)\":\"?\\d+\"?", "$1 NUMBER"),
             Map.entry("\\btoken( \\d+$|=\\d+)", "token NUMBER"),
