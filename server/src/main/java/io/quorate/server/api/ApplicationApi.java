@@ -75,8 +75,7 @@ final class ApplicationApi {
             case AppendOutcome.LeaderDurable _ -> HttpReply.empty(202);
             case AppendOutcome.Rejected rejected -> throw ApiErrors.of(rejected);
             case AppendOutcome.Indeterminate unknown ->
-                throw HttpProblem.indeterminate(
-                        504, "INDETERMINATE", unknown.message() + "; it may have been applied or may still be");
+                throw HttpProblem.indeterminate(504, "INDETERMINATE", unknown.explanation());
         };
     }
 

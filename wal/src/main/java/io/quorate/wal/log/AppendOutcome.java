@@ -82,5 +82,13 @@ public sealed interface AppendOutcome {
         public Indeterminate {
             Objects.requireNonNull(message, "message");
         }
+
+        /** Returns the message, followed by what it means for the caller. */
+        public String explanation() {
+            return message
+                    + (forgotten
+                            ? "; sending it again as a new write may apply it twice"
+                            : "; it may have been applied or may still be");
+        }
     }
 }

@@ -23,7 +23,7 @@ public final class KvWriteException extends RuntimeException {
     private static String message(AppendOutcome outcome) {
         return switch (outcome) {
             case Rejected rejected -> rejected.message() + " [" + rejected.reason() + "]; it was not applied";
-            case Indeterminate indeterminate -> indeterminate.message() + "; it may have been applied or may still be";
+            case Indeterminate indeterminate -> indeterminate.explanation();
             case Committed refused -> {
                 String reason = refused.result().value().utf8();
                 // Replicas cannot say more, because their answer must equal that of earlier builds.
