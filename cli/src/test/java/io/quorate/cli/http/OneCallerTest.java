@@ -187,6 +187,11 @@ class OneCallerTest {
             assertThat(reply.statusCode()).as(reply.body()).isEqualTo(400);
             assertThat(reply.body()).contains(BUG);
         }
+
+        assertThat(nodes.expect(ExitCode.PARTLY, "status").out()).contains("handler_failing", name + " on n1");
+        nodes.run("app query " + name + " sound");
+        nodes.run("app append " + name + " sound");
+        nodes.run("status");
     }
 
     @Test

@@ -76,13 +76,10 @@ class ForgottenResultTest {
                     assertThat(write(shard, i)).isInstanceOf(Committed.class);
                 }
 
-                assertThat(write(shard, 1))
-                        .isInstanceOfSatisfying(
-                                Indeterminate.class,
-                                unknown -> {
-                                    assertThat(unknown.forgotten()).isTrue();
-                                    assertThat(unknown.explanation()).endsWith("may apply it twice");
-                                });
+                assertThat(write(shard, 1)).isInstanceOfSatisfying(Indeterminate.class, unknown -> {
+                    assertThat(unknown.forgotten()).isTrue();
+                    assertThat(unknown.explanation()).endsWith("may apply it twice");
+                });
                 assertThat(((Committed) write(shard, 100)).result().value().longAt(0))
                         .isEqualTo(100);
                 assertThat(shard.queryAndWait(Bytes.utf8("count")).value().longAt(0))
