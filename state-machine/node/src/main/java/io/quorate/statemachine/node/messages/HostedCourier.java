@@ -1,7 +1,9 @@
 package io.quorate.statemachine.node.messages;
 
+import io.quorate.statemachine.client.ClientWorkers;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
+import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.statemachine.store.hosted.ManagedShard;
@@ -103,9 +105,19 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
                         .thenApply(done -> answer)));
     }
 
+    /**
+     * A command to the sender itself is about this replica's history. The client may still be trying it after the shard has been restored
+     * or recovered, and the state that has gone back must not get it.
+     */
     @Override
     public CompletableFuture<AppendOutcome> append(ShardId receiver, Bytes command) {
-        return waking(client.get().shard(receiver).append(command, TIMEOUT));
+        QuorateClient nodes = client.get();
+        if (!receiver.equals(shard)) {
+            return waking(nodes.shard(receiver).append(command, TIMEOUT));
+        }
+        ShardClient own = ClientWorkers.onlyIn(
+                ClientWorkers.direct(nodes, shard), replica.descriptor().groupId());
+        return waking(ClientWorkers.handOut(nodes, own.append(command, TIMEOUT)));
     }
 
     @Override
