@@ -9,7 +9,7 @@ import java.util.Optional;
  * collection, and the host program may fill the heap too, so it has three rules:
  *
  * <ol>
- *   <li>The collections have left more than all other threads have allocated. The difference belongs to the query.
+ *   <li>The collections have left more than the objects of all other threads can take. The difference belongs to the query.
  *   <li>The query allocates ever larger blocks, as a growing buffer does. The next one may fail before any collection shows it.
  *   <li>The heap has become nearly full during the query, and stays so while the query waits. That may be the host's doing, so the objection
  *       is not proven. The host can fill the heap only once, so a second run of the query decides.
@@ -49,6 +49,9 @@ public final class QueryGuard {
 
     /** The usual ratio between an application's objects and the rows that they are made from is within this factor. */
     private static final int EXPANSION = 4;
+
+    /** An object can take this many times its size, as one of 4 KiB does under the parallel collector, or one of half a region under G1. */
+    private static final int MAX_PADDING = 2;
 
     /** A collection that is under way needs time in proportion to the heap. */
     private static final long WAIT_MILLIS = 1000;
@@ -161,7 +164,8 @@ public final class QueryGuard {
         Others others = heap.others();
         if (baseline.isPresent() && baseline.get().others().endedThreads() == others.endedThreads()) {
             Baseline from = baseline.get();
-            long ofOthers = others.allocatedBytes() - from.others().allocatedBytes();
+            long ofOthers =
+                    MAX_PADDING * (others.allocatedBytes() - from.others().allocatedBytes());
             long kept = level.leftBytes() - from.usedBytes() - ofOthers;
             // A query that keeps only its latest rows also leaves some garbage in the old generation, but far less than
             // it reads.

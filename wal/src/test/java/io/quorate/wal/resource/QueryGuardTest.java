@@ -89,6 +89,15 @@ class QueryGuardTest implements HostHeap {
     }
 
     @Test
+    void theSpaceThatACollectorWastesAroundTheHostsObjectsIsNotAttributedToTheQuery() {
+        assertThat(scan(375, row -> {
+                    hostKeepsOneMib();
+                    leftMib++;
+                }))
+                .isEmpty();
+    }
+
+    @Test
     void whatThreadsHaveLoadedBeforeTheyEndedIsNotAttributedToTheQuery() {
         assertThat(scan(750, row -> {
                     leftMib++;
