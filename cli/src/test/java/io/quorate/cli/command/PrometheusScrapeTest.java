@@ -85,6 +85,7 @@ class PrometheusScrapeTest {
         run("shards create fair --application tickets --nodes n1");
         run(Tickets.buy("fair", ""));
         assertThatThrownBy(() -> run(Tickets.buy("fair", "sold-out"))).hasMessageContaining("sold-out");
+        assertThatThrownBy(() -> run(Tickets.buy("fair", Tickets.BUG))).hasMessageContaining("handler-failed");
         run("backup schedule " + directory.resolve("backups") + " --every 24h");
     }
 
