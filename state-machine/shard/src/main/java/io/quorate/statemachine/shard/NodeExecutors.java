@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * @param journals writes of committed entries for replication slots; apply and checkpoints wait for them
  * @param callbacks runs the callbacks of read barriers, which may block; each round of reads gives it one task
  * @param prefetch reads the keys of a batch ahead of apply, which never waits for a free thread
- * @param compactions compacts one store at a time after deletions
+ * @param compactions compacts one store at a time after deletions, and loads the row cache of one at a time after a start
  * @param threads owns these pools, and hands out all further threads of the host and its engines
  */
 public record NodeExecutors(

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.rocksdb;
 
+import java.util.List;
 import io.quorate.statemachine.store.DeletedRanges;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
@@ -57,15 +58,20 @@ final class BatchEncoder {
 
     /** The same, after the deletion of some ranges of the application's keys. */
     byte[] encode(DeletedRanges ranges, StateBatch batch, Position position) {
+        return encode(ranges, batch.changes(Keyspace.USER), batch, position);
+    }
+
+    /** The same with other changes of the application than the batch has. */
+    byte[] encode(DeletedRanges ranges, Map<Bytes, Optional<Bytes>> user, StateBatch batch, Position position) {
         Bytes stored = position.encode();
         byte[] positionKey = KeyLayout.position();
         long size = positionKey.length + stored.length() + 1 + 2 * MAX_VARINT_BYTES;
         for (Keyspace keyspace : Keyspace.values()) {
-            size += sizeOf(batch.changes(keyspace));
+            size += sizeOf(keyspace == Keyspace.USER ? user : batch.changes(keyspace));
         }
         begin(ranges, size);
         for (Keyspace keyspace : Keyspace.values()) {
-            add(KeyLayout.code(keyspace), batch.changes(keyspace));
+            add(keyspace, keyspace == Keyspace.USER ? user : batch.changes(keyspace));
         }
         bytes[end++] = PUT;
         putString(positionKey);
@@ -77,7 +83,20 @@ final class BatchEncoder {
     /** The same for one keyspace, without a position. */
     byte[] encode(DeletedRanges ranges, StateBatch batch, Keyspace keyspace) {
         begin(ranges, sizeOf(batch.changes(keyspace)));
-        add(KeyLayout.code(keyspace), batch.changes(keyspace));
+        add(keyspace, batch.changes(keyspace));
+        return finish();
+    }
+
+    /** Encodes puts of the application in their order, without a position. */
+    byte[] encode(List<Map.Entry<Bytes, Bytes>> rows) {
+        long size = 0;
+        for (Map.Entry<Bytes, Bytes> row : rows) {
+            size += 2L + 2 * MAX_VARINT_BYTES + row.getKey().length() + row.getValue().length();
+        }
+        begin(DeletedRanges.NONE, size);
+        for (Map.Entry<Bytes, Bytes> row : rows) {
+            add(Keyspace.USER, row.getKey(), Optional.of(row.getValue()));
+        }
         return finish();
     }
 
@@ -126,22 +145,24 @@ final class BatchEncoder {
         }
     }
 
-    private void add(byte code, Map<Bytes, Optional<Bytes>> changes) {
+    private void add(Keyspace keyspace, Map<Bytes, Optional<Bytes>> changes) {
         order.sort(changes);
         for (int i = 0; i < changes.size(); i++) {
             Map.Entry<Bytes, Optional<Bytes>> change = order.at(i);
-            Optional<Bytes> value = change.getValue();
-            bytes[end++] = value.isPresent() ? PUT : DELETE;
-            Bytes key = change.getKey();
-            putVarint(1 + key.length());
-            bytes[end++] = code;
-            putBytes(key);
-            if (value.isPresent()) {
-                putString(value.get());
-            }
-            count++;
+            add(keyspace, change.getKey(), change.getValue());
         }
         order.clear();
+    }
+
+    private void add(Keyspace keyspace, Bytes key, Optional<Bytes> value) {
+        bytes[end++] = value.isPresent() ? PUT : DELETE;
+        putVarint(1 + key.length());
+        bytes[end++] = KeyLayout.code(keyspace);
+        putBytes(key);
+        if (value.isPresent()) {
+            putString(value.get());
+        }
+        count++;
     }
 
     private void putString(byte[] string) {

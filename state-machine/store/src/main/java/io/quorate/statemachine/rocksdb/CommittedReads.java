@@ -19,6 +19,7 @@ final class CommittedReads {
     private final RocksDB db;
     private final ReadOptions latest;
     private final PointReads points;
+    private final RowWrites rows;
     private final AnswerFilter answers;
 
     /** The number of users of each snapshot that may have several, or that {@link #close} must release. */
@@ -32,7 +33,8 @@ final class CommittedReads {
     /** The cursor of the last scan. The next one takes it, unless a write comes first. */
     private Optional<ScanCursor> spare = Optional.empty();
 
-    CommittedReads(RocksDB db, ReadOptions latest, PointReads points, AnswerFilter answers) {
+    CommittedReads(RocksDB db, ReadOptions latest, PointReads points, RowWrites rows, AnswerFilter answers) {
+        this.rows = rows;
         this.answers = answers;
         this.db = db;
         this.latest = latest;
@@ -43,9 +45,9 @@ final class CommittedReads {
         long before = changes;
         if (before % 2 == 0) {
             boolean missing = keyspace == Keyspace.SYSTEM && AnswerKeys.includes(key) && answers.lacks(key);
-            Optional<Bytes> value =
-                    missing ? Optional.empty() : points.get(keyspace, key, latest, points.latestSequence());
-            if (changes == before) {
+            long sequence = rows.latestSequence();
+            Optional<Bytes> value = missing ? Optional.empty() : points.get(keyspace, key, latest, sequence);
+            if (changes == before && (keyspace != Keyspace.USER || rows.isReliable(sequence))) {
                 return value;
             }
         }
@@ -58,12 +60,15 @@ final class CommittedReads {
     }
 
     /** Returns a cursor over the committed state, which the caller must {@link #giveBack}. */
-    synchronized ScanCursor takeCursor() {
-        if (spare.isEmpty() || spare.get().sequence() != points.latestSequence()) {
-            return new ScanCursor(db, acquire(), true);
+    ScanCursor takeCursor() {
+        return takeSpareCursor().orElseGet(() -> new ScanCursor(db, acquire(), true));
+    }
+
+    private synchronized Optional<ScanCursor> takeSpareCursor() {
+        Optional<ScanCursor> cursor = spare.filter(kept -> kept.sequence() == rows.latestSequence());
+        if (cursor.isPresent()) {
+            spare = Optional.empty();
         }
-        ScanCursor cursor = spare.get();
-        spare = Optional.empty();
         return cursor;
     }
 
@@ -88,28 +93,46 @@ final class CommittedReads {
     }
 
     /** Returns a snapshot of the committed state, which the caller must {@link #release}. */
-    synchronized Snapshot acquire() {
+    Snapshot acquire() {
+        return rows.betweenWrites(this::committedSnapshot);
+    }
+
+    private synchronized Snapshot committedSnapshot() {
         frozen.ifPresent(snapshot -> users.merge(snapshot, 1, Integer::sum));
-        return frozen.orElseGet(db::getSnapshot);
+        return frozen.orElseGet(this::newSnapshot);
     }
 
     /** The same with the parts that have been written. */
-    synchronized Snapshot acquireWithParts() {
-        Snapshot snapshot = db.getSnapshot();
+    Snapshot acquireWithParts() {
+        return rows.betweenWrites(this::latestSnapshot);
+    }
+
+    private synchronized Snapshot latestSnapshot() {
+        Snapshot snapshot = newSnapshot();
         users.put(snapshot, 1);
+        return snapshot;
+    }
+
+    private Snapshot newSnapshot() {
+        Snapshot snapshot = db.getSnapshot();
+        rows.owner().addView(snapshot.getSequenceNumber());
         return snapshot;
     }
 
     synchronized void release(Snapshot snapshot) {
         if (users.computeIfPresent(snapshot, (same, count) -> count > 1 ? count - 1 : null) == null) {
+            rows.owner().removeView(snapshot.getSequenceNumber());
             db.releaseSnapshot(snapshot);
         }
     }
 
-    /** Hides all later writes until {@link #thaw}. */
-    synchronized void freeze() {
-        frozen = Optional.of(acquireWithParts());
-        changes++;
+    /** Hides all later writes until {@link #thaw}. The thread that writes calls it. */
+    void freeze() {
+        Snapshot snapshot = acquireWithParts();
+        synchronized (this) {
+            frozen = Optional.of(snapshot);
+            changes++;
+        }
     }
 
     synchronized void thaw() {

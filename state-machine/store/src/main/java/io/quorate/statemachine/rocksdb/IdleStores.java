@@ -1,5 +1,6 @@
 package io.quorate.statemachine.rocksdb;
 
+import java.nio.file.Files;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.StateStoreFactory;
@@ -103,7 +104,8 @@ public final class IdleStores {
                         throw e;
                     }
                 },
-                spareBytes);
+                spareBytes,
+                () -> Files.exists(live.resolve(HotKeyFile.NAME)) && live.toFile().getUsableSpace() > 2 * reserveBytes);
         try {
             store.reader();
             return store;

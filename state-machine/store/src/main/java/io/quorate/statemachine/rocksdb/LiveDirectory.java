@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The directory of a running store: wiped whenever it is claimed, and never by two at once. A directory that holds files but not
+ * The directory of a running store: wiped, but for its {@link HotKeyFile}, whenever it is claimed, and never by two at once. A directory that holds files but not
  * our marker is refused rather than wiped, since somebody else's data may lie there.
  */
 final class LiveDirectory implements AutoCloseable {
@@ -73,7 +73,7 @@ final class LiveDirectory implements AutoCloseable {
 
     private void wipe() throws IOException {
         for (Path path : DirectoryFiles.list(directory)) {
-            if (!path.getFileName().toString().equals(MARKER)) {
+            if (!List.of(MARKER, HotKeyFile.NAME).contains(path.getFileName().toString())) {
                 DirectoryFiles.deleteTree(path);
             }
         }

@@ -16,6 +16,12 @@ public interface ManagedStore extends StateStore {
      */
     Map<Bytes, Bytes> fetch(List<Bytes> keys, Executor readers);
 
+    /** Notes which rows the row cache has, if many of them are new. It blocks, does not fail, and does not open an idle store. */
+    void saveHotKeys();
+
+    /** Loads the rows that were last noted in this directory. It blocks, and a close ends it with an exception. */
+    void warmUp();
+
     /** Returns how far compactions lag. It does not open an idle store. */
     StoreBacklog backlog();
 

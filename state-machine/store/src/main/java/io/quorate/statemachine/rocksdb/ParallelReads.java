@@ -63,8 +63,8 @@ public final class ParallelReads {
 
     /** As {@link ManagedStore#fetch}. The caller keeps the database open, and no reader uses it after the return. */
     Map<Bytes, Bytes> fetch(List<Bytes> keys, Executor readers) throws RocksDBException {
-        database.points().expectReads();
-        long sequence = database.points().latestSequence();
+        database.rows().expectReads();
+        long sequence = database.rows().latestSequence();
         Map<Bytes, Bytes> values = new HashMap<>(2 * keys.size());
         List<Bytes> missed = new ArrayList<>();
         long bytes = 0;
@@ -86,7 +86,7 @@ public final class ParallelReads {
             // Neighbouring keys share tables and partitions of filters.
             Collections.sort(missed);
             Bytes[] found = read(missed, MAX_BYTES - bytes, readers);
-            for (int i = 0; i < found.length; i++) {
+            for (int i = 0; i < found.length && database.rows().isReliable(sequence); i++) {
                 if (found[i] != null) {
                     values.put(missed.get(i), found[i]);
                     database.points().offer(missed.get(i), found[i], sequence);

@@ -1,13 +1,10 @@
 package io.quorate.statemachine.rocksdb;
 
-import io.quorate.statemachine.store.DeletedRanges;
-import io.quorate.statemachine.store.KeyGaps;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.wal.log.Bytes;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongPredicate;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -17,72 +14,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads single keys of one open database, those of the application through the {@link RowCache}. One thread writes, and any thread reads.
- *
- * <p>Invariant: a cached row of the current owner is what RocksDB holds for its key at every sequence number from the row's own on, unless
- * a later range covers it. So a reader takes such a row if its own sequence number is at least the row's. Four rules keep the invariant:
+ * Reads single keys of one open database, those of the application through the {@link RowCache}. {@link RowWrites} states what the cache holds.
+ * Readers keep that true by two rules. Thread-safe.
  *
  * <ol>
- *   <li>Before a batch goes to RocksDB, its keys are changed in the cache under the next sequence number, which no reader has yet. That
- *       includes the parts of a large batch and their undoing, whose readers all have snapshots.
- *   <li>A reader adds a row only if no write has begun since the state that it has read.
- *   <li>Deleted ranges are listed beside the owner. Too many of them, and a failed write, take a new owner, which has no rows. So does each
- *       opening of a database.
+ *   <li>A reader adds a row only if the cache lacked it, and no write has begun since the state that it has read.
  *   <li>Missing keys are not cached, because a multi-get also reports a failed read as a missing key.
  * </ol>
  */
-final class PointReads implements AutoCloseable {
+final class PointReads {
     private static final Logger log = LoggerFactory.getLogger(PointReads.class);
-
-    /** Each read compares its key with this many ranges at most. */
-    private static final int MAX_RANGES = 32;
 
     /** The rows of this many keys fit a core's first cache. */
     static final int TOUCHED_KEYS = 64;
 
-    private record Deletion(DeletedRanges.Range range, long sequence) {}
-
-    /** A name in the cache, and the ranges that were deleted since it was taken, the oldest first. */
-    private record Owner(long id, List<Deletion> deletions) {
-        /** Returns the sequence number below which a row of this key was deleted. */
-        long oldestValid(Bytes key) {
-            for (int i = deletions.size() - 1; i >= 0; i--) {
-                DeletedRanges.Range range = deletions.get(i).range();
-                if (key.compareTo(range.from()) >= 0 && KeyGaps.isBefore(key, range.end())) {
-                    return deletions.get(i).sequence();
-                }
-            }
-            return 0;
-        }
-    }
-
     private final RocksDB db;
     private final Optional<RowCache> cache;
+    private final RowWrites writes;
+    private final RowOwner owner;
     private final ReadMix mix;
-    private final LongPredicate isCurrent = this::isCurrent;
+    private final LongPredicate isCurrent;
+    private final LongAdder filledRows = new LongAdder();
 
-    private volatile Owner owner;
-    private volatile long latestSequence;
-    private volatile boolean writing;
-    /** Written rows enter the cache only once reads are expected, so that a store which is only written or scanned takes none of it. */
-    private volatile boolean readByKey;
-
-    private volatile Optional<RocksDBException> mismatch = Optional.empty();
-
-    PointReads(RocksDB db, Optional<RowCache> cache, ReadMix mix) {
+    PointReads(RocksDB db, Optional<RowCache> cache, RowWrites writes, ReadMix mix) {
         this.db = db;
         this.cache = cache;
+        this.writes = writes;
+        this.owner = writes.owner();
         this.mix = mix;
-        this.owner = new Owner(cache.map(RowCache::newOwner).orElse(0L), List.of());
-        this.latestSequence = db.getLatestSequenceNumber();
+        this.isCurrent = writes::isCurrent;
     }
 
-    /** Returns the sequence number for a read without a snapshot. The caller takes it before it reads. */
-    long latestSequence() {
-        return latestSequence;
-    }
-
-    /** @param sequence that of the options' snapshot, or else {@link #latestSequence} */
+    /**
+     * Reads a key. Without a snapshot, the result counts only if {@link RowWrites#isReliable} holds afterwards.
+     *
+     * @param sequence that of the options' snapshot, or else {@link RowWrites#latestSequence}
+     */
     Optional<Bytes> get(Keyspace keyspace, Bytes key, ReadOptions options, long sequence) throws RocksDBException {
         if (keyspace != Keyspace.USER) {
             return stored(keyspace, key, options);
@@ -95,32 +62,38 @@ final class PointReads implements AutoCloseable {
         return value;
     }
 
-    /** Reads past the cache. */
-    Optional<Bytes> stored(Keyspace keyspace, Bytes key, ReadOptions options) throws RocksDBException {
+    /** Reads a key of a snapshot from RocksDB, unless only the cache has its value. It leaves the cache as it is. */
+    Optional<Bytes> uncached(Keyspace keyspace, Bytes key, ReadOptions options, long sequence) throws RocksDBException {
+        Optional<Bytes> value = keyspace == Keyspace.USER ? deferred(key, sequence) : Optional.empty();
+        return value.isPresent() ? value : stored(keyspace, key, options);
+    }
+
+    private Optional<Bytes> stored(Keyspace keyspace, Bytes key, ReadOptions options) throws RocksDBException {
         byte[] value = db.get(options, KeyLayout.stored(keyspace, key));
         return value == null ? Optional.empty() : Optional.of(Bytes.wrap(value));
     }
 
-    void expectReads() {
-        if (!readByKey) {
-            readByKey = true;
+    /** Returns one of the application's rows if a snapshot of RocksDB at this sequence number has an older value. */
+    Optional<Bytes> deferred(Bytes key, long sequence) {
+        if (!writes.hasDeferredAt(sequence)) {
+            return Optional.empty();
         }
+        Optional<Bytes> value = cache.orElseThrow().deferred(owner, key, sequence);
+        return value.isPresent() ? value : writes.rescued(key, sequence);
     }
 
     /** Says that {@link #cached} will be asked for these keys next. */
     void touch(List<Bytes> keys, int valueBytes) {
-        cache.ifPresent(rows -> rows.touch(owner.id(), keys, valueBytes));
+        cache.ifPresent(rows -> rows.touch(owner, keys, valueBytes));
     }
 
     /** Returns one of the application's rows if the cache has it. Otherwise the caller asks RocksDB. */
     Optional<Bytes> cached(Bytes key, ReadOptions options, long sequence) throws RocksDBException {
-        expectReads();
-        Owner current = owner;
-        Optional<Bytes> value = cache.isPresent()
-                ? cache.get().get(current.id(), key, current.oldestValid(key), sequence)
-                : Optional.empty();
+        writes.expectReads();
+        Optional<Bytes> value = cache.isPresent() ? cache.get().get(owner, key, sequence) : Optional.empty();
         if (value.isEmpty()) {
             mix.lookedUp();
+            return writes.rescued(key, sequence);
         } else if (cache.get().verifies()) {
             verify(key, value, options, sequence);
         }
@@ -130,92 +103,26 @@ final class PointReads implements AutoCloseable {
     private void verify(Bytes key, Optional<Bytes> value, ReadOptions options, long sequence) throws RocksDBException {
         Optional<Bytes> stored = stored(Keyspace.USER, key, options);
         // Without a snapshot, a concurrent write is a sound reason for a difference.
-        if (!stored.equals(value) && (options.snapshot() != null || isCurrent(sequence))) {
+        if (!stored.equals(value) && (options.snapshot() != null || writes.isCurrent(sequence))) {
             String message = "the row cache differs from RocksDB at key " + key + " and sequence number " + sequence
                     + "; set rowCache to false, restart the node, and report this bug";
             log.error("{}: {}", db.getName(), message);
-            mismatch = Optional.of(
-                    new RocksDBException(message, new Status(Status.Code.Aborted, Status.SubCode.None, message)));
-            throw mismatch.get();
+            RocksDBException mismatch =
+                    new RocksDBException(message, new Status(Status.Code.Aborted, Status.SubCode.None, message));
+            writes.refuse(mismatch);
+            throw mismatch;
         }
     }
 
-    /** Offers one of the application's rows, which RocksDB has returned at this sequence number. */
+    /** Offers one of the application's rows, which the cache has lacked and RocksDB has then returned at this sequence number. */
     void offer(Bytes key, Bytes value, long sequence) {
-        if (cache.isPresent()) {
-            cache.get().fill(owner.id(), key, value, sequence, isCurrent);
+        if (cache.isPresent() && cache.get().fill(owner, key, value, sequence, isCurrent)) {
+            filledRows.increment();
         }
     }
 
-    private boolean isCurrent(long sequence) {
-        return !writing && sequence == latestSequence;
-    }
-
-    /** Must be followed by {@link #afterWrite} or {@link #afterFailedWrite}. */
-    void beforeWrite(Map<Bytes, Optional<Bytes>> changes, DeletedRanges ranges) throws RocksDBException {
-        if (mismatch.isPresent()) {
-            throw mismatch.get();
-        }
-        writing = true;
-        // A reader sets readByKey before it adds a row, and adds none from here on.
-        if (cache.isPresent() && readByKey) {
-            long next = latestSequence + 1;
-            if (!ranges.all().isEmpty()) {
-                hide(ranges, next);
-            }
-            change(cache.get(), changes, next);
-        }
-    }
-
-    /** Even rows that the batch has read are out of the processor's cache by now, so they are loaded in groups again. */
-    private void change(RowCache rows, Map<Bytes, Optional<Bytes>> changes, long sequence) {
-        long current = owner.id();
-        List<Bytes> keys = new ArrayList<>(changes.size());
-        List<Optional<Bytes>> values = new ArrayList<>(changes.size());
-        changes.forEach((key, value) -> {
-            keys.add(key);
-            values.add(value);
-        });
-        for (int i = 0; i < keys.size(); i++) {
-            if (i % TOUCHED_KEYS == 0) {
-                int valueBytes = values.get(i).orElse(Bytes.EMPTY).length();
-                rows.touch(current, keys.subList(i, Math.min(keys.size(), i + TOUCHED_KEYS)), valueBytes);
-            }
-            rows.change(current, keys.get(i), values.get(i), sequence);
-        }
-    }
-
-    private void hide(DeletedRanges ranges, long sequence) {
-        List<Deletion> deletions = new ArrayList<>(owner.deletions());
-        ranges.all().forEach(range -> deletions.add(new Deletion(range, sequence)));
-        if (deletions.size() > MAX_RANGES) {
-            takeNewOwner();
-        } else {
-            owner = new Owner(owner.id(), List.copyOf(deletions));
-        }
-    }
-
-    void afterWrite(long sequence) {
-        latestSequence = sequence;
-        writing = false;
-    }
-
-    /** RocksDB may hold any part of the batch. */
-    void afterFailedWrite() {
-        takeNewOwner();
-        afterWrite(db.getLatestSequenceNumber());
-    }
-
-    private void takeNewOwner() {
-        cache.ifPresent(rows -> {
-            long former = owner.id();
-            owner = new Owner(rows.newOwner(), List.of());
-            rows.forget(former);
-        });
-    }
-
-    @Override
-    public void close() {
-        cache.ifPresent(rows -> rows.forget(owner.id()));
+    /** Returns how many rows readers have added to the cache. */
+    long filledRows() {
+        return filledRows.sum();
     }
 }

@@ -280,6 +280,16 @@ final class ReopeningStore implements ManagedStore, StagingStore {
     }
 
     @Override
+    public void saveHotKeys() {
+        database.ifPresent(RocksDbStateStore::saveHotKeys);
+    }
+
+    @Override
+    public void warmUp() {
+        run(RocksDbStateStore::warmUp);
+    }
+
+    @Override
     public long unflushedBytes() {
         return database.map(RocksDbStateStore::unflushedBytes).orElse(0L);
     }

@@ -1,5 +1,10 @@
 package io.quorate.statemachine.rocksdb;
 
+import java.util.function.UnaryOperator;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.atomic.AtomicLong;
+import java.io.IOException;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.rocksdb.CheckpointManifest.FileEntry;
 import io.quorate.statemachine.store.DeletedRanges;
@@ -57,13 +62,16 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
     private final Runnable onClosed;
     private Function<Position, RocksDbStateStore> reopener;
     private final NativeGuard guard;
-    /** Owned by the thread that writes. */
-    private BatchEncoder encoder = new BatchEncoder();
-    /** Owned by the thread that writes. */
-    private long bytesSincePaced;
+    /** Held by the thread that writes a batch, and by one that writes dirty rows back. It guards the next two fields and the shaper. */
+    private final Lock writeLock = new ReentrantLock(true);
 
-    /** Owned by the thread that writes. */
+    private BatchEncoder encoder = new BatchEncoder();
     private int rangesSinceFlush;
+
+    private final AtomicLong bytesSincePaced = new AtomicLong();
+    private final long bufferBytes;
+    private final WriteBack writeBack;
+    private final Optional<HotKeys> hotKeys;
 
     private final BatchHeap batchHeap;
     /** Held while a checkpoint is made, and while the database has parts of a batch. */
@@ -119,6 +127,9 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
         this.onClosed = onClosed;
         this.guard = new NativeGuard("state store " + directory);
         this.checkpoints = new CheckpointWriter(shared, database.db(), directory, inherited);
+        this.bufferBytes = shared.shardBufferBytes();
+        this.writeBack = new WriteBack(database.rows(), writeLock, new Backlog(), this::spareDiskBytes);
+        this.hotKeys = shared.rows().map(cache -> new HotKeys(database, cache, writeLock, directory));
         budget.add(this);
         pace.update(this);
     }
@@ -183,12 +194,16 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
             return false;
         }
         try {
+            writeBack.suspend();
             database.flush(true);
             return !database.isCompacting();
         } catch (RocksDBException e) {
             failure = failed("flushing", e);
             return false;
+        } catch (StateStoreException closedOrInterrupted) {
+            return false;
         } finally {
+            writeBack.resume();
             guard.exit();
         }
     }
@@ -252,13 +267,13 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
     @Override
     public void write(StateBatch batch, Position newPosition) {
         DeletedRanges ranges = rangesToDelete();
-        write(ranges, batch, encoder.encode(ranges, batch, newPosition), newPosition);
+        write(ranges, batch, true, user -> encoder.encode(ranges, user, batch, newPosition), publishing(newPosition));
     }
 
     /** Writes one keyspace of a batch, and no position: the store is that of no position until the next whole write. */
     void writeAhead(StateBatch batch, Keyspace keyspace) {
         DeletedRanges ranges = rangesToDelete();
-        write(ranges, batch, encoder.encode(ranges, batch, keyspace), position);
+        write(ranges, batch, false, all -> encoder.encode(ranges, batch, keyspace), publishing(position));
     }
 
     private DeletedRanges rangesToDelete() {
@@ -313,6 +328,10 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
         return freeDiskBytes.getAsLong();
     }
 
+    private long spareDiskBytes() {
+        return freeDiskBytes() - reserveBytes;
+    }
+
     /** Returns the free space that a large entry must leave. */
     long reserveBytes() {
         return reserveBytes;
@@ -328,43 +347,40 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
     }
 
     void writePart(DeletedRanges ranges, StateBatch part, byte[] encoded) {
-        write(ranges, part, encoded, () -> {});
+        write(ranges, part, false, all -> encoded, () -> {});
     }
 
-    private void write(DeletedRanges ranges, StateBatch batch, byte[] encoded, Position newPosition) {
-        if (encoded.length > BatchEncoder.KEPT_BYTES) {
-            encoder = new BatchEncoder(); // The store may stay idle, and must not keep a large array meanwhile.
-        }
-        write(ranges, batch, encoded, () -> {
+    private Runnable publishing(Position newPosition) {
+        return () -> {
             staged.ifPresent(StagedParts::afterWrite);
             position = newPosition;
-        });
+        };
     }
 
-    private void write(DeletedRanges ranges, StateBatch batch, byte[] encoded, Runnable publish) {
+    /** @param encode as for {@link StoreDatabase#write} */
+    private void write(
+            DeletedRanges ranges,
+            StateBatch batch,
+            boolean mayDefer,
+            Function<Map<Bytes, Optional<Bytes>>, byte[]> encode,
+            Runnable publish) {
         guard.enter();
         try {
-            checkNotFailed();
-            dead.beforeWrite(batch.changes(Keyspace.USER), database::rowBytes);
-            for (DeletedRanges.Range range : ranges.all()) {
-                dead.beforeDeletion(database.shareOfTables(range), range.rowBytes());
-                rangesSinceFlush++;
+            long bytes;
+            writeLock.lock();
+            try {
+                checkNotFailed();
+                int changedRows = batch.changes(Keyspace.USER).size();
+                long spareBytes = mayDefer ? writeBack.beforeBatch(changedRows) : RowWrites.WRITE_THROUGH;
+                StoreDatabase.Written written =
+                        database.write(ranges, batch, spareBytes, counting(ranges).andThen(encode), stalls);
+                publish.run();
+                wrote(batch, written);
+                bytes = written.bytes() + writeBack.afterBatch(changedRows);
+            } finally {
+                writeLock.unlock();
             }
-            database.write(ranges, batch, encoded, stalls);
-            publish.run();
-            if (rangesSinceFlush >= RANGES_PER_FLUSH) {
-                rangesSinceFlush = 0;
-                flush(false);
-            }
-            database.blobs().wrote(batch, encoded.length);
-            shaper.wrote(encoded.length, batch.changes(Keyspace.USER).size());
-            budget.wrote(encoded.length, stalls);
-            bytesSincePaced += encoded.length;
-            if (bytesSincePaced >= PACE_EVERY_BYTES || lastBacklog.delayNanos(bytesSincePaced) >= MIN_DELAY_NANOS) {
-                pace.update(this);
-                delay(lastBacklog.delayNanos(bytesSincePaced));
-                bytesSincePaced = 0;
-            }
+            pace(bytes, stalls);
         } catch (RocksDBException e) {
             failure = failed("writing to", e);
             throw failure;
@@ -373,12 +389,72 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
         }
     }
 
-    /** A leader has only a few entries in flight, so a slower apply slows its clients. */
-    private void delay(long nanos) {
-        if (nanos > 0) {
-            stalls.setWaiting(true, System.nanoTime());
-            LockSupport.parkNanos(Math.min(nanos, MAX_DELAY_NANOS));
-            stalls.setWaiting(false, System.nanoTime());
+    /** Returns a step that notes what a write frees, before RocksDB gets it. */
+    private UnaryOperator<Map<Bytes, Optional<Bytes>>> counting(DeletedRanges ranges) {
+        return changes -> {
+            dead.beforeWrite(changes, database::rowBytes);
+            for (DeletedRanges.Range range : ranges.all()) {
+                dead.beforeDeletion(database.shareOfTables(range), range.rowBytes());
+                rangesSinceFlush++;
+            }
+            return changes;
+        };
+    }
+
+    private void wrote(StateBatch batch, StoreDatabase.Written written) throws RocksDBException {
+        if (written.bytes() > BatchEncoder.KEPT_BYTES) {
+            encoder = new BatchEncoder(); // The store may stay idle, and must not keep a large array meanwhile.
+        }
+        if (rangesSinceFlush >= RANGES_PER_FLUSH) {
+            rangesSinceFlush = 0;
+            flush(false);
+        }
+        database.blobs().wrote(batch, written.bytes());
+        shaper.wrote(written.bytes(), written.rows());
+    }
+
+    /** Waits if flushes or compactions lag. A leader has only a few entries in flight, so a slower apply slows its clients. */
+    private void pace(long writtenBytes, StallClock clock) {
+        budget.wrote(writtenBytes, clock);
+        long unpaced = bytesSincePaced.addAndGet(writtenBytes);
+        if (unpaced >= PACE_EVERY_BYTES || lastBacklog.delayNanos(unpaced) >= MIN_DELAY_NANOS) {
+            pace.update(this);
+            long nanos = lastBacklog.delayNanos(bytesSincePaced.getAndSet(0));
+            if (nanos > 0) {
+                clock.setWaiting(true, System.nanoTime());
+                LockSupport.parkNanos(Math.min(nanos, MAX_DELAY_NANOS));
+                clock.setWaiting(false, System.nanoTime());
+            }
+        }
+    }
+
+    private final class Backlog implements WriteBack.Store {
+        @Override
+        public int writeBack(int maxRows) throws RocksDBException {
+            checkNotFailed();
+            StoreDatabase.Written written = database.writeBack(maxRows, encoder, stalls);
+            wrote(new StateBatch(), written);
+            return written.bytes();
+        }
+
+        /** RocksDB would stall all writes at three buffers, so this stays below two. */
+        @Override
+        public void awaitRoom(int writtenBytes) {
+            pace(writtenBytes, new StallClock());
+            guard.checkOpen();
+            while (memtableBytes() > bufferBytes / 2 * 3 && isFlushing() && !isStopped()) {
+                LockSupport.parkNanos(MIN_DELAY_NANOS);
+            }
+        }
+
+        private boolean isStopped() {
+            guard.checkOpen();
+            return failure != null || database.hasFailedInBackground() || Thread.currentThread().isInterrupted();
+        }
+
+        @Override
+        public boolean isHurried() {
+            return closing;
         }
     }
 
@@ -424,7 +500,29 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
 
     @Override
     public long unflushedBytes() {
-        return memtableBytes();
+        return memtableBytes() + database.rows().dirtyBytes();
+    }
+
+    @Override
+    public void saveHotKeys() {
+        if (readOnly || !guard.tryEnter()) {
+            return;
+        }
+        try {
+            hotKeys.ifPresent(keys -> keys.saveIfChanged(closing, spareDiskBytes(), guard::checkOpen));
+        } finally {
+            guard.exit();
+        }
+    }
+
+    @Override
+    public void warmUp() {
+        guard.enter();
+        try {
+            hotKeys.ifPresent(keys -> keys.load(guard::checkOpen));
+        } finally {
+            guard.exit();
+        }
     }
 
     @Override
@@ -487,7 +585,18 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
     public Position checkpoint(Path target) {
         guard.enter();
         try {
-            checkNotFailed();
+            return writeCheckpoint(target);
+        } catch (StateStoreException e) {
+            throw reported(e);
+        } finally {
+            guard.exit();
+        }
+    }
+
+    private Position writeCheckpoint(Path target) {
+        checkNotFailed();
+        try {
+            writeDirtyRows();
             pace.update(this);
             shaper.flushedEarly();
             finishCompactionsWhileQuiet();
@@ -501,12 +610,20 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
                 database.committed()
                         .closeSpareCursor(); // A scan that no write has followed pins what was just flushed.
             }
-        } catch (StateStoreException e) {
-            throw reported(e);
         } catch (RocksDBException e) {
             throw failed("collecting the garbage of", e);
         } finally {
-            guard.exit();
+            writeBack.resume();
+        }
+    }
+
+    /** As {@link WriteBack#suspend}. */
+    private void writeDirtyRows() {
+        try {
+            writeBack.suspend();
+        } catch (RocksDBException e) {
+            failure = failed("writing to", e);
+            throw failure;
         }
     }
 
@@ -602,12 +719,21 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
         guard.enter();
         compacting = true;
         try {
+            writeDirtyRows();
             checkNotFailed();
+            if (hotKeys.isPresent()) {
+                hotKeys.get().erase();
+            } else {
+                HotKeyFile.delete(directory);
+            }
             pace.update(this);
             database.purge(budgetBytes);
+        } catch (IOException e) {
+            throw StoreErrors.failed("purging", directory, e);
         } catch (RocksDBException e) {
             throw failed("compacting", e);
         } finally {
+            writeBack.resume();
             compacting = false;
             guard.exit();
         }

@@ -64,10 +64,10 @@ final class RocksDbView implements StateView {
             if (snapshot.isEmpty()) {
                 return database.committed().get(keyspace, key);
             }
+            long sequence = snapshot.get().getSequenceNumber();
             return fillsCache
-                    ? database.points()
-                            .get(keyspace, key, options, snapshot.get().getSequenceNumber())
-                    : database.points().stored(keyspace, key, options);
+                    ? database.points().get(keyspace, key, options, sequence)
+                    : database.points().uncached(keyspace, key, options, sequence);
         } catch (RocksDBException e) {
             throw failed(e);
         } finally {
@@ -86,10 +86,6 @@ final class RocksDbView implements StateView {
     }
 
     private void scan(Bytes from, Optional<Bytes> to, Visitor visitor, boolean reverse) {
-        Visitor whileOpen = (key, value) -> {
-            lease.checkOpen();
-            return visitor.visit(key, value);
-        };
         lease.enter();
         try {
             ScanCursor cursor = snapshot.isPresent()
@@ -98,6 +94,7 @@ final class RocksDbView implements StateView {
             boolean ofApplication = keyspace == Keyspace.USER && fillsCache;
             boolean reusable = false;
             try {
+                Visitor whileOpen = checked(visitor, cursor.sequence());
                 if (ofApplication) {
                     database.readMix().scanned();
                 }
@@ -119,6 +116,15 @@ final class RocksDbView implements StateView {
         } finally {
             lease.exit();
         }
+    }
+
+    /** Returns a visitor that ends when the view is closed, and that passes on a row's deferred value in place of RocksDB's. */
+    private Visitor checked(Visitor visitor, long sequence) {
+        boolean deferred = keyspace == Keyspace.USER && database.rows().hasDeferredAt(sequence);
+        return (key, stored) -> {
+            lease.checkOpen();
+            return visitor.visit(key, deferred ? database.points().deferred(key, sequence).orElse(stored) : stored);
+        };
     }
 
     private StateStoreException failed(RocksDBException cause) {

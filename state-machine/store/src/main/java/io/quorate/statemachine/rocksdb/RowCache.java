@@ -1,5 +1,6 @@
 package io.quorate.statemachine.rocksdb;
 
+import java.util.stream.IntStream;
 import io.quorate.wal.log.Bytes;
 import java.util.Arrays;
 import java.util.List;
@@ -10,8 +11,8 @@ import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 
 /**
- * A bounded map outside the heap, from an owner and a key to a value and a sequence number. It may drop any row at any time. All stores of a
- * factory share one, and {@link PointReads} keeps it true. Thread-safe.
+ * A bounded map outside the heap, from an owner, a key and a sequence number to a value. It may drop any row that RocksDB also has. All stores of a
+ * factory share one, and {@link RowWrites} keeps it true. Thread-safe.
  */
 final class RowCache implements AutoCloseable {
     static final int MIN_BYTES = 4 << 10;
@@ -19,7 +20,11 @@ final class RowCache implements AutoCloseable {
     private static final long MAX_STRIPE_BYTES = 16 << 20;
     private static final long ODD_CONSTANT = 0x9E3779B97F4A7C15L;
 
+    /** This part of the memory is for the lists of dirty keys. */
+    private static final int KEY_SHARE = 16;
+
     private final RowStripe[] stripes;
+    private final DirtyBudget dirty;
     private final boolean verifies;
     private final AtomicLong owners = new AtomicLong();
     private final StampedLock layout = new StampedLock();
@@ -27,29 +32,59 @@ final class RowCache implements AutoCloseable {
     @SuppressWarnings("UnusedVariable")
     private int touched;
 
-    /** @param verifies as {@link RowCaching#VERIFY} */
+    /** @param verifies as {@link RowCaching#VERIFY}; no row is deferred then */
     RowCache(long bytes, boolean verifies) {
         if (bytes < MIN_BYTES) {
             throw new IllegalArgumentException("a row cache of " + bytes + " bytes is smaller than " + MIN_BYTES);
         }
         this.verifies = verifies;
-        this.stripes = new RowStripe[Math.toIntExact((bytes - 1) / MAX_STRIPE_BYTES + 1)];
-        Arrays.setAll(stripes, any -> new RowStripe((int) (bytes / stripes.length), layout.asWriteLock()));
+        long rowBytes = bytes - bytes / KEY_SHARE;
+        this.dirty = new DirtyBudget(verifies ? 0 : rowBytes, bytes - rowBytes);
+        this.stripes = new RowStripe[Math.toIntExact((rowBytes - 1) / MAX_STRIPE_BYTES + 1)];
+        Arrays.setAll(stripes, any -> new RowStripe((int) (rowBytes / stripes.length), layout.asWriteLock()));
     }
 
     boolean verifies() {
         return verifies;
     }
 
+    DirtyBudget dirtyBudget() {
+        return dirty;
+    }
+
     /** Returns an owner that has never had a row. */
-    long newOwner() {
-        return owners.incrementAndGet();
+    RowOwner newOwner() {
+        return new RowOwner(owners.incrementAndGet());
     }
 
     /** As {@link RowStripe#get}. */
-    Optional<Bytes> get(long owner, Bytes key, long oldest, long newest) {
+    Optional<Bytes> get(RowOwner owner, Bytes key, long sequence) {
         long hash = hash(owner, key);
-        return stripeOf(hash).get(owner, (int) hash, key, oldest, newest);
+        return stripeOf(hash).get(owner, (int) hash, key, sequence);
+    }
+
+    /** As {@link RowStripe#deferred}. */
+    Optional<Bytes> deferred(RowOwner owner, Bytes key, long sequence) {
+        long hash = hash(owner, key);
+        return stripeOf(hash).deferred(owner, (int) hash, key, sequence);
+    }
+
+    /** Returns the keys whose latest values the cache lacks. */
+    List<Bytes> missing(RowOwner owner, List<Bytes> keys) {
+        touch(owner, keys, 0);
+        return keys.stream()
+                .filter(key -> {
+                    long hash = hash(owner, key);
+                    return !stripeOf(hash).contains(owner, (int) hash, key);
+                })
+                .toList();
+    }
+
+    /** Returns the keys of an owner's rows, a few at a time. A row that is added or resized meanwhile may be left out. */
+    Iterable<List<Bytes>> keysOf(RowOwner owner) {
+        return () -> IntStream.range(0, stripes.length * RowSegments.MAX_SEGMENTS)
+                .mapToObj(i -> stripes[i / RowSegments.MAX_SEGMENTS].keysIn(i % RowSegments.MAX_SEGMENTS, owner))
+                .iterator();
     }
 
     /**
@@ -58,7 +93,7 @@ final class RowCache implements AutoCloseable {
      *
      * @param valueBytes a guess at the size of each value
      */
-    void touch(long owner, List<Bytes> keys, int valueBytes) {
+    void touch(RowOwner owner, List<Bytes> keys, int valueBytes) {
         RowStripe[] holders = new RowStripe[keys.size()];
         int[] places = new int[keys.size()];
         for (int i = 0; i < places.length; i++) {
@@ -80,7 +115,7 @@ final class RowCache implements AutoCloseable {
             }
             for (int i = 0; i < places.length; i++) {
                 sum += holders[i].touchRow(
-                        places[i], RowStripe.HEADER_BYTES + keys.get(i).length() + valueBytes);
+                        places[i], CachedRow.HEADER_BYTES + keys.get(i).length() + valueBytes);
             }
             touched = sum;
         } finally {
@@ -89,19 +124,25 @@ final class RowCache implements AutoCloseable {
     }
 
     /** As {@link RowStripe#fill}. */
-    void fill(long owner, Bytes key, Bytes value, long sequence, LongPredicate isCurrent) {
+    boolean fill(RowOwner owner, Bytes key, Bytes value, long sequence, LongPredicate isCurrent) {
         long hash = hash(owner, key);
-        stripeOf(hash).fill(owner, (int) hash, key, value, sequence, isCurrent);
+        return stripeOf(hash).fill(owner, (int) hash, key, value, sequence, isCurrent);
     }
 
     /** As {@link RowStripe#change}. */
-    void change(long owner, Bytes key, Optional<Bytes> value, long sequence) {
-        long hash = hash(owner, key);
-        stripeOf(hash).change(owner, (int) hash, key, value, sequence);
+    boolean change(RowChanges write, Bytes key, Optional<Bytes> value) {
+        long hash = hash(write.owner(), key);
+        return stripeOf(hash).change(write, (int) hash, key, value);
     }
 
-    /** Lets other rows take the place of this owner's. */
-    void forget(long owner) {
+    /** As {@link RowStripe#settle}. */
+    int settle(RowOwner owner, Bytes key, long sequence, boolean deleted) {
+        long hash = hash(owner, key);
+        return stripeOf(hash).settle(owner, (int) hash, key, sequence, deleted);
+    }
+
+    /** Lets other rows take the place of this owner's, even of its dirty ones. */
+    void forget(RowOwner owner) {
         for (RowStripe stripe : stripes) {
             stripe.forget(owner);
         }
@@ -112,8 +153,8 @@ final class RowCache implements AutoCloseable {
     }
 
     /** {@link Bytes#hashCode} has too few distinct values for millions of numeric keys. */
-    private static long hash(long owner, Bytes key) {
-        long hash = mix(owner << Short.SIZE ^ key.length());
+    private static long hash(RowOwner owner, Bytes key) {
+        long hash = mix(owner.id() << Short.SIZE ^ key.length());
         int at = 0;
         for (; at + Long.BYTES <= key.length(); at += Long.BYTES) {
             hash = mix(hash ^ key.longAt(at));
@@ -131,7 +172,15 @@ final class RowCache implements AutoCloseable {
     }
 
     long usedBytes() {
-        return sum(RowStripe::sizeBytes);
+        return sum(RowStripe::sizeBytes) + dirty.keyBytes();
+    }
+
+    long liveBytes() {
+        return sum(RowStripe::liveBytes);
+    }
+
+    long bytesOf(RowOwner owner) {
+        return sum(stripe -> stripe.bytesOf(owner));
     }
 
     long hits() {

@@ -3,11 +3,11 @@ package io.quorate.statemachine.rocksdb;
 import java.nio.ByteBuffer;
 
 /**
- * The hash table of a {@link RowStripe}, outside the heap. A hash belongs to one bucket of eight slots, which is one cache line. A slot holds
+ * The hash table of a {@link RowStripe}, outside the heap. A hash belongs to one bucket of sixteen slots, which are two cache lines. A slot holds
  * a hash and the location of its row, or zero. Not thread-safe.
  */
 final class RowIndex implements AutoCloseable {
-    static final int BUCKET_SLOTS = 8;
+    static final int BUCKET_SLOTS = 16;
     static final int NONE = 0;
 
     private final NativeBuffer memory;

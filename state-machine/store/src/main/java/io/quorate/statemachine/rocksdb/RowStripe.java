@@ -1,85 +1,63 @@
 package io.quorate.statemachine.rocksdb;
 
 import io.quorate.wal.log.Bytes;
-import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongPredicate;
 
 /**
- * The part of a {@link RowCache} that shares one lock. Rows are appended to segments outside the heap, and overwritten in place while their
- * size stays. Segments are allocated only as live rows need them. Once the budget is spent, they are swept in turn, and a row survives a sweep
- * if it was read since the last one (the CLOCK algorithm). Thread-safe.
- *
- * <pre>
- * row   hash:4 keyLength:2 valueLength:2 owner:8 stamp:8 key value, padded to a multiple of 8
- * stamp the sequence number, shifted left by one bit that says whether the row was read
- * </pre>
+ * The part of a {@link RowCache} that shares one lock. A key has at most one newest {@linkplain CachedRow version}, which is overwritten in place
+ * while its size stays and no snapshot needs it. Older versions lie in the same bucket. Thread-safe.
  */
 final class RowStripe implements AutoCloseable {
-    private static final int KEY_LENGTH = 4;
-    private static final int VALUE_LENGTH = 6;
-    private static final int OWNER = 8;
-    private static final int STAMP = 16;
-    static final int HEADER_BYTES = 24;
-    private static final long WAS_READ = 1;
-
-    private static final int MAX_SEGMENTS = 64;
-    private static final int MIN_SEGMENT_BYTES = 1 << 10;
-    private static final int MAX_ROW_BYTES = 16 << 10;
-    private static final int INDEX_SHARE = 8;
-    private static final int CACHE_LINE_BYTES = 64;
-    /** The processor fetches the rest of a longer row by itself, once that is read in order. */
-    private static final int MAX_TOUCHED_BYTES = 512;
-
-    private final Lock layout;
-    private final int budgetBytes;
-    private final int segmentBits;
-    private final int maxRowBytes;
-    private final NativeBuffer[] memory = new NativeBuffer[MAX_SEGMENTS];
-    private final ByteBuffer[] segments = new ByteBuffer[MAX_SEGMENTS];
-    private final int[] ends = new int[MAX_SEGMENTS];
-    /** The bytes of each owner's rows. Rows of other owners are garbage. */
-    private final Map<Long, int[]> ownedBytes = new HashMap<>();
-
-    private RowIndex index = new RowIndex(1);
-    private byte[] scratch = new byte[0];
-    private int segmentCount;
-    private int appending;
-    private int nextSwept;
-    private int liveBytes;
+    private final RowSegments rows;
     private long hits;
     private long misses;
 
     /** @param layout is held while memory is allocated or freed, and shared by those that {@linkplain #touchBucket touch} it */
     RowStripe(int budgetBytes, Lock layout) {
-        this.layout = layout;
-        int segmentBytes = Integer.highestOneBit(Math.max(MIN_SEGMENT_BYTES, 2 * (budgetBytes / MAX_SEGMENTS) - 1));
-        this.budgetBytes = budgetBytes;
-        this.segmentBits = Integer.numberOfTrailingZeros(segmentBytes);
-        this.maxRowBytes = Math.min(MAX_ROW_BYTES, segmentBytes / 4);
+        this.rows = new RowSegments(budgetBytes, layout);
     }
 
-    /** Returns a row if it was stored with a sequence number from the oldest to the newest, inclusive. */
-    synchronized Optional<Bytes> get(long owner, int hash, Bytes key, long oldest, long newest) {
-        int slot = find(owner, hash, key);
-        if (slot >= 0) {
-            int location = index.location(slot);
-            ByteBuffer segment = segmentOf(location);
-            int row = offsetOf(location);
-            long stamp = segment.getLong(row + STAMP);
-            if (stamp >>> 1 >= oldest && stamp >>> 1 <= newest) {
-                segment.putLong(row + STAMP, stamp | WAS_READ);
-                byte[] value = new byte[segment.getChar(row + VALUE_LENGTH)];
-                segment.get(row + HEADER_BYTES + key.length(), value);
+    /** Returns the value of a key at a sequence number, if the stripe has it. */
+    synchronized Optional<Bytes> get(RowOwner owner, int hash, Bytes key, long sequence) {
+        for (int slot = first(owner, hash, key); slot >= 0; slot = next(owner, hash, key, slot)) {
+            CachedRow row = rowIn(slot);
+            if (row.isDeferredAt(sequence) || row.from() <= sequence && isValid(row, owner, key)) {
+                row.set(CachedRow.WAS_READ);
                 hits++;
-                return Optional.of(Bytes.wrap(value));
+                return Optional.of(row.value());
             }
         }
         misses++;
         return Optional.empty();
+    }
+
+    /** Returns the value of a key if RocksDB has an older one at this sequence number. It does not count as a use of the row. */
+    synchronized Optional<Bytes> deferred(RowOwner owner, int hash, Bytes key, long sequence) {
+        for (int slot = first(owner, hash, key); slot >= 0; slot = next(owner, hash, key, slot)) {
+            CachedRow row = rowIn(slot);
+            if (row.isDeferredAt(sequence)) {
+                return Optional.of(row.value());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns true if the stripe has the latest value of a key. It does not count as a use of the row. */
+    synchronized boolean contains(RowOwner owner, int hash, Bytes key) {
+        int slot = newest(owner, hash, key);
+        return slot >= 0 && isLatest(rowIn(slot), owner, key);
+    }
+
+    private static boolean isValid(CachedRow row, RowOwner owner, Bytes key) {
+        return !row.is(CachedRow.REPLACED) && row.from() >= owner.oldestValid(key);
+    }
+
+    private static boolean isLatest(CachedRow row, RowOwner owner, Bytes key) {
+        return row.until() == CachedRow.DIRTY || isValid(row, owner, key);
     }
 
     /**
@@ -87,235 +65,205 @@ final class RowStripe implements AutoCloseable {
      * stale or torn, and must decide nothing. The caller shares the lock of the layout.
      */
     int touchBucket(int hash) {
-        return index.location(index.bucketOf(hash));
+        return rows.index().location(rows.index().bucketOf(hash));
     }
 
     /** Returns where the row of a hash probably is. */
     int guessLocation(int hash) {
-        return index.firstLocation(hash);
+        return rows.index().firstLocation(hash);
     }
 
-    /** Loads the first bytes of a row, and returns a number that depends on them. */
+    /** As {@link RowSegments#touchRow}. */
     int touchRow(int location, int bytes) {
-        int number = (location >>> segmentBits) - 1;
-        ByteBuffer segment = number >= 0 && number < MAX_SEGMENTS ? segments[number] : null;
-        int sum = 0;
-        if (segment != null) {
-            int end = Math.min(offsetOf(location) + Math.min(bytes, MAX_TOUCHED_BYTES), segment.capacity());
-            for (int at = offsetOf(location); at < end; at += CACHE_LINE_BYTES) {
-                sum += segment.get(at);
-            }
-            sum += segment.get(end - 1);
-        }
-        return sum;
+        return rows.touchRow(location, bytes);
     }
 
-    /** Stores a row that was read, if the sequence number is still current. That is checked under the lock, which a later write must take. */
-    synchronized void fill(long owner, int hash, Bytes key, Bytes value, long sequence, LongPredicate isCurrent) {
-        if (isCurrent.test(sequence)) {
-            change(owner, hash, key, Optional.of(value), sequence);
+    /**
+     * Stores a row that was read, if the sequence number is still current. That is checked under the lock, which a later write must take.
+     *
+     * @return true if it has added the row
+     */
+    synchronized boolean fill(RowOwner owner, int hash, Bytes key, Bytes value, long sequence, LongPredicate isCurrent) {
+        if (!isCurrent.test(sequence)) {
+            return false;
         }
-    }
-
-    /** Adds, replaces or removes a row. Its old value is gone in any case, even if there is no room for the new one. */
-    synchronized void change(long owner, int hash, Bytes key, Optional<Bytes> value, long sequence) {
-        int slot = find(owner, hash, key);
-        long stamp = sequence << 1;
+        int slot = newest(owner, hash, key);
         if (slot >= 0) {
-            int location = index.location(slot);
-            ByteBuffer segment = segmentOf(location);
-            int row = offsetOf(location);
-            stamp |= segment.getLong(row + STAMP) & WAS_READ;
-            if (value.isPresent() && sizeOf(key.length(), value.get().length()) == sizeAt(segment, row)) {
-                write(segment, row, key, value.get(), stamp);
-                return;
+            if (isLatest(rowIn(slot), owner, key)) {
+                return false;
             }
-            remove(slot);
+            replace(slot, sequence);
         }
-        if (value.isPresent()) {
-            add(owner, hash, key, value.get(), stamp);
+        return add(owner, hash, key, value, sequence, CachedRow.CLEAN, false);
+    }
+
+    /**
+     * Adds, replaces or removes a row. Later readers never get its old value, even if there is no room for the new one.
+     *
+     * @return true if the change is deferred, so that the caller must not write it to RocksDB
+     */
+    synchronized boolean change(RowChanges write, int hash, Bytes key, Optional<Bytes> value) {
+        RowOwner owner = write.owner();
+        int slot = newest(owner, hash, key);
+        if (slot < 0) {
+            value.ifPresent(added -> add(owner, hash, key, added, write.sequence(), CachedRow.CLEAN, false));
+            return false;
+        }
+        CachedRow old = rowIn(slot);
+        boolean wasDirty = old.until() == CachedRow.DIRTY;
+        if (wasDirty) {
+            write.displace(key, old);
+        }
+        if (value.isEmpty()) {
+            replace(slot, write.sequence());
+            return false;
+        }
+        long size = CachedRow.sizeOf(key.length(), value.get().length());
+        // A row that shrinks much frees space on the disk, which must be counted before the next checkpoint.
+        boolean defers = 2 * size >= old.sizeBytes() && isValid(old, owner, key) && write.mayDefer(size);
+        if (!overwrite(slot, write, key, value.get(), defers ? CachedRow.DIRTY : CachedRow.CLEAN) || !defers) {
+            return false;
+        }
+        write.deferred(key, size, wasDirty);
+        return true;
+    }
+
+    /** Returns false if there is no room for the new version. */
+    private boolean overwrite(int slot, RowChanges write, Bytes key, Bytes value, long until) {
+        CachedRow old = rowIn(slot);
+        long size = CachedRow.sizeOf(key.length(), value.length());
+        boolean wasRead = old.is(CachedRow.WAS_READ);
+        int hash = old.hash();
+        int free = slot;
+        if (size != old.sizeBytes() || isNeeded(old, write.owner(), write.sequence())) {
+            replace(slot, write.sequence());
+            free = unusedVersion(write.owner(), hash, key, size);
+        }
+        if (free < 0) {
+            return add(write.owner(), hash, key, value, write.sequence(), until, wasRead);
+        }
+        rowIn(free).writeValue(value, write.sequence(), until, wasRead, rows.scratch());
+        return true;
+    }
+
+    /** Returns true if a snapshot still needs a version that is replaced at this sequence number. */
+    private static boolean isNeeded(CachedRow row, RowOwner owner, long sequence) {
+        return row.until() != CachedRow.CLEAN && owner.hasViewIn(row.from(), Math.min(row.until(), sequence));
+    }
+
+    /** Ends a key's newest version. It stays while a snapshot needs it. */
+    private void replace(int slot, long sequence) {
+        CachedRow row = rowIn(slot);
+        row.set(CachedRow.REPLACED);
+        row.setUntil(Math.min(row.until(), sequence));
+        if (!rows.isPinned(row)) {
+            rows.remove(slot);
         }
     }
 
-    /** Makes all rows of an owner garbage. The caller stores no further row for it. */
-    synchronized void forget(long owner) {
-        int[] bytes = ownedBytes.remove(owner);
-        liveBytes -= bytes == null ? 0 : bytes[0];
+    /** Returns the slot of an old version of this size that no snapshot needs any more, or -1. A hot row thus alternates between two places. */
+    private int unusedVersion(RowOwner owner, int hash, Bytes key, long size) {
+        for (int slot = first(owner, hash, key); slot >= 0; slot = next(owner, hash, key, slot)) {
+            if (!rows.isPinned(rowIn(slot))) {
+                if (rowIn(slot).sizeBytes() == size) {
+                    return slot;
+                }
+                rows.remove(slot);
+            }
+        }
+        return -1;
     }
 
-    private int find(long owner, int hash, Bytes key) {
-        int first = index.bucketOf(hash);
-        for (int slot = first; slot < first + RowIndex.BUCKET_SLOTS; slot++) {
+    /**
+     * Notes that a dirty row is in RocksDB from a sequence number on, or that a range has deleted it there.
+     *
+     * @return the row's size; 0 if it was not dirty
+     */
+    synchronized int settle(RowOwner owner, int hash, Bytes key, long sequence, boolean deleted) {
+        int slot = newest(owner, hash, key);
+        if (slot < 0 || rowIn(slot).until() != CachedRow.DIRTY) {
+            return 0;
+        }
+        CachedRow row = rowIn(slot);
+        int size = row.sizeBytes();
+        if (deleted) {
+            replace(slot, sequence);
+        } else {
+            row.setUntil(owner.hasViewIn(row.from(), sequence) ? sequence : CachedRow.CLEAN);
+        }
+        return size;
+    }
+
+    private boolean add(RowOwner owner, int hash, Bytes key, Bytes value, long from, long until, boolean wasRead) {
+        int location = rows.allocate(owner, hash, CachedRow.sizeOf(key.length(), value.length()));
+        if (location == RowIndex.NONE) {
+            return false;
+        }
+        CachedRow row = rows.rowAt(location);
+        row.writeKey(owner.id(), hash, key, rows.scratch());
+        row.writeValue(value, from, until, wasRead, rows.scratch());
+        return true;
+    }
+
+    private CachedRow rowIn(int slot) {
+        return rows.rowAt(rows.index().location(slot));
+    }
+
+    private int newest(RowOwner owner, int hash, Bytes key) {
+        int slot = first(owner, hash, key);
+        while (slot >= 0 && rowIn(slot).is(CachedRow.REPLACED)) {
+            slot = next(owner, hash, key, slot);
+        }
+        return slot;
+    }
+
+    private int first(RowOwner owner, int hash, Bytes key) {
+        return next(owner, hash, key, rows.index().bucketOf(hash) - 1);
+    }
+
+    /** Returns the next slot that has a version of the key, or -1. */
+    private int next(RowOwner owner, int hash, Bytes key, int after) {
+        RowIndex index = rows.index();
+        int end = index.bucketOf(hash) + RowIndex.BUCKET_SLOTS;
+        for (int slot = after + 1; slot < end; slot++) {
             int location = index.location(slot, hash);
-            if (location != RowIndex.NONE && holds(segmentOf(location), offsetOf(location), owner, key)) {
+            if (location != RowIndex.NONE && rows.rowAt(location).hasKey(owner.id(), key, rows.scratch())) {
                 return slot;
             }
         }
         return -1;
     }
 
-    private boolean holds(ByteBuffer segment, int row, long owner, Bytes key) {
-        if (segment.getLong(row + OWNER) != owner || segment.getChar(row + KEY_LENGTH) != key.length()) {
-            return false;
-        }
-        segment.get(row + HEADER_BYTES, scratch, 0, key.length());
-        return key.equals(Bytes.wrap(scratch, 0, key.length()));
-    }
-
-    private void add(long owner, int hash, Bytes key, Bytes value, long stamp) {
-        long size = sizeOf(key.length(), value.length());
-        if (size > maxRowBytes || !makeRoom((int) size)) {
-            return;
-        }
-        if (scratch.length < size) {
-            scratch = new byte[(int) size];
-        }
-        int slot = index.slotOf(hash, RowIndex.NONE);
-        if (slot < 0) {
-            slot = leastWanted(hash);
-            remove(slot);
-        }
-        ByteBuffer segment = segments[appending];
-        int row = ends[appending];
-        segment.putInt(row, hash).putLong(row + OWNER, owner);
-        write(segment, row, key, value, stamp);
-        ends[appending] += (int) size;
-        ownedBytes.computeIfAbsent(owner, first -> new int[1])[0] += (int) size;
-        liveBytes += (int) size;
-        index.set(slot, hash, locationOf(appending, row));
-    }
-
-    /** Returns the slot that a full bucket gives up: that of a row which was not read, if there is one. */
-    private int leastWanted(int hash) {
-        int slot = 0;
-        for (int i = 0; i < RowIndex.BUCKET_SLOTS; i++) {
-            slot = index.bucketOf(hash) + ((hash >>> Short.SIZE) + i) % RowIndex.BUCKET_SLOTS;
-            int location = index.location(slot);
-            if ((segmentOf(location).getLong(offsetOf(location) + STAMP) & WAS_READ) == 0) {
-                break;
-            }
-        }
-        return slot;
-    }
-
-    private void write(ByteBuffer segment, int row, Bytes key, Bytes value, long stamp) {
-        key.copyTo(scratch, 0);
-        value.copyTo(scratch, key.length());
-        segment.putChar(row + KEY_LENGTH, (char) key.length())
-                .putChar(row + VALUE_LENGTH, (char) value.length())
-                .putLong(row + STAMP, stamp)
-                .put(row + HEADER_BYTES, scratch, 0, key.length() + value.length());
-    }
-
-    private void remove(int slot) {
-        int location = index.location(slot);
-        ByteBuffer segment = segmentOf(location);
-        int[] owned = ownedBytes.get(segment.getLong(offsetOf(location) + OWNER));
-        if (owned != null) {
-            int size = sizeAt(segment, offsetOf(location));
-            owned[0] -= size;
-            liveBytes -= size;
-        }
-        index.clear(slot);
-    }
-
-    /** Sweeps at most one segment for the row, so that no caller waits long. */
-    private boolean makeRoom(int size) {
-        int segmentBytes = 1 << segmentBits;
-        if (index.isCrowded() && 2 * index.sizeBytes() <= budgetBytes / INDEX_SHARE) {
-            changeLayout(() -> {
-                index = index.doubled();
-                while (sizeBytes() > budgetBytes) {
-                    freeLastSegment();
+    /** Returns the keys whose latest values lie in one segment. */
+    synchronized List<Bytes> keysIn(int segment, RowOwner owner) {
+        List<Bytes> keys = new ArrayList<>();
+        rows.forEachRow(segment, row -> {
+            if (row.owner() == owner.id()) {
+                Bytes key = row.key();
+                if (isLatest(row, owner, key)) {
+                    keys.add(key);
                 }
-            });
-        }
-        if (segmentCount > 0 && ends[appending] + size <= segmentBytes) {
-            return true;
-        }
-        boolean mayGrow = sizeBytes() + segmentBytes <= budgetBytes;
-        if (mayGrow && 2L * liveBytes >= (long) segmentCount * segmentBytes) {
-            memory[segmentCount] = new NativeBuffer(segmentBytes);
-            changeLayout(() -> segments[segmentCount] = memory[segmentCount].bytes());
-            appending = segmentCount++;
-        } else {
-            appending = nextSwept % segmentCount;
-            nextSwept = appending + 1;
-            sweep(appending, segmentBytes, !mayGrow);
-        }
-        return ends[appending] + size <= segmentBytes;
-    }
-
-    private void changeLayout(Runnable change) {
-        layout.lock();
-        try {
-            change.run();
-        } finally {
-            layout.unlock();
-        }
-    }
-
-    private void freeLastSegment() {
-        int last = segmentCount - 1;
-        sweep(last, 0, true);
-        segments[last] = null;
-        memory[last].close();
-        segmentCount--;
-        appending = Math.min(appending, last - 1);
-    }
-
-    /** Moves the rows that stay to the start of their segment. */
-    private void sweep(int number, int maxKeptBytes, boolean evictsUnread) {
-        ByteBuffer segment = segments[number];
-        int kept = 0;
-        int next = 0;
-        while (next < ends[number]) {
-            int row = next;
-            int size = sizeAt(segment, row);
-            int hash = segment.getInt(row);
-            int slot = index.slotOf(hash, locationOf(number, row));
-            next += size;
-            if (slot < 0) {
-                continue;
             }
-            long stamp = segment.getLong(row + STAMP);
-            if (kept + size > maxKeptBytes
-                    || evictsUnread && (stamp & WAS_READ) == 0
-                    || !ownedBytes.containsKey(segment.getLong(row + OWNER))) {
-                remove(slot);
-            } else {
-                segment.get(row, scratch, 0, size).put(kept, scratch, 0, size).putLong(kept + STAMP, stamp & ~WAS_READ);
-                index.clear(slot);
-                index.set(slot, hash, locationOf(number, kept));
-                kept += size;
-            }
-        }
-        ends[number] = kept;
+        });
+        return keys;
     }
 
-    private int locationOf(int segment, int offset) {
-        return (segment + 1) << segmentBits | offset;
-    }
-
-    private ByteBuffer segmentOf(int location) {
-        return segments[(location >>> segmentBits) - 1];
-    }
-
-    private int offsetOf(int location) {
-        return location & (1 << segmentBits) - 1;
-    }
-
-    private static long sizeOf(int keyBytes, int valueBytes) {
-        return ((long) HEADER_BYTES + keyBytes + valueBytes + 7) & ~7L;
-    }
-
-    private static int sizeAt(ByteBuffer segment, int row) {
-        return (int) sizeOf(segment.getChar(row + KEY_LENGTH), segment.getChar(row + VALUE_LENGTH));
+    /** As {@link RowSegments#forget}. */
+    synchronized void forget(RowOwner owner) {
+        rows.forget(owner);
     }
 
     /** Returns the memory that is allocated. */
     synchronized long sizeBytes() {
-        return index.sizeBytes() + ((long) segmentCount << segmentBits);
+        return rows.sizeBytes();
+    }
+
+    synchronized long liveBytes() {
+        return rows.liveBytes();
+    }
+
+    synchronized long bytesOf(RowOwner owner) {
+        return rows.bytesOf(owner);
     }
 
     synchronized long hits() {
@@ -329,9 +277,6 @@ final class RowStripe implements AutoCloseable {
     /** No store may be open. */
     @Override
     public synchronized void close() {
-        index.close();
-        for (int i = 0; i < segmentCount; i++) {
-            memory[i].close();
-        }
+        rows.close();
     }
 }

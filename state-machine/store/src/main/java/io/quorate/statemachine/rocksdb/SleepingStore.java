@@ -1,5 +1,6 @@
 package io.quorate.statemachine.rocksdb;
 
+import java.util.function.BooleanSupplier;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.app.StateView.Visitor;
 import io.quorate.statemachine.store.KeyGaps;
@@ -33,7 +34,7 @@ import java.util.function.Supplier;
  * is most of what starting a shard costs. While the store is asleep, it reads its checkpoint's files without changing them, and holds
  * writes in memory. This loses nothing, because the log repeats every write after the checkpoint.
  *
- * <p>It wakes when the writes no longer fit, or for a checkpoint, and then passes all calls on. Snapshots stay valid across that.
+ * <p>It wakes when the writes no longer fit, for a checkpoint, or to load its hot rows, and then passes all calls on. Snapshots stay valid across that.
  * Thread-safe. No visitor runs under the lock, so a slow reader never delays the writer.
  */
 final class SleepingStore implements ManagedStore, StagingStore {
@@ -46,6 +47,7 @@ final class SleepingStore implements ManagedStore, StagingStore {
     private final Optional<Supplier<StateStore>> openToRead;
     private final Supplier<StateStore> openToWrite;
     private final Semaphore spareBytes;
+    private final BooleanSupplier wakesToWarmUp;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
     /** The open snapshots that were taken asleep. */
@@ -70,12 +72,15 @@ final class SleepingStore implements ManagedStore, StagingStore {
      *
      * @param openToRead empty if there is no checkpoint
      * @param spareBytes the heap that all sleeping stores of the node share
+     * @param wakesToWarmUp tells whether there are rows to load, and the disk has the room to open the database
      */
     SleepingStore(
             Position position,
             Optional<Supplier<StateStore>> openToRead,
             Supplier<StateStore> openToWrite,
-            Semaphore spareBytes) {
+            Semaphore spareBytes,
+            BooleanSupplier wakesToWarmUp) {
+        this.wakesToWarmUp = wakesToWarmUp;
         this.held = HeldChanges.none(position);
         this.openToRead = openToRead;
         this.openToWrite = openToWrite;
@@ -391,6 +396,18 @@ final class SleepingStore implements ManagedStore, StagingStore {
     @Override
     public Map<Bytes, Bytes> fetch(List<Bytes> keys, Executor readers) {
         return managed().map(store -> store.fetch(keys, readers)).orElse(Map.of());
+    }
+
+    @Override
+    public void saveHotKeys() {
+        managed().ifPresent(ManagedStore::saveHotKeys);
+    }
+
+    @Override
+    public void warmUp() {
+        if (wakesToWarmUp.getAsBoolean() && wake() instanceof ManagedStore store) {
+            store.warmUp();
+        }
     }
 
     @Override

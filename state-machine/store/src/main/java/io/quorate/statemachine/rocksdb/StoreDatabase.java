@@ -1,5 +1,7 @@
 package io.quorate.statemachine.rocksdb;
 
+import java.util.function.Function;
+import java.util.Optional;
 import io.quorate.statemachine.store.DeletedRanges;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
@@ -42,6 +44,7 @@ final class StoreDatabase implements AutoCloseable {
     private final RocksDB db;
     private final BlobFiles blobs;
     private final ReadMix readMix = new ReadMix();
+    private final RowWrites rows;
     private final PointReads points;
     private final AnswerFilter answers;
     private final CommittedReads committed;
@@ -59,9 +62,10 @@ final class StoreDatabase implements AutoCloseable {
         this.options = options;
         this.db = db;
         this.blobs = new BlobFiles(db);
-        this.points = new PointReads(db, shared.rows(), readMix);
+        this.rows = new RowWrites(shared.rows(), db.getLatestSequenceNumber());
+        this.points = new PointReads(db, shared.rows(), rows, readMix);
         this.answers = new AnswerFilter(db, shared.filterBytes());
-        this.committed = new CommittedReads(db, latest, points, answers);
+        this.committed = new CommittedReads(db, latest, points, rows, answers);
         for (Keyspace keyspace : Keyspace.values()) {
             tombstones.put(keyspace, new TombstoneRuns(db.getLatestSequenceNumber()));
         }
@@ -145,6 +149,10 @@ final class StoreDatabase implements AutoCloseable {
 
     PointReads points() {
         return points;
+    }
+
+    RowWrites rows() {
+        return rows;
     }
 
     ReadMix readMix() {
@@ -240,25 +248,67 @@ final class StoreDatabase implements AutoCloseable {
         return tombstones.get(keyspace);
     }
 
-    /** The ranges and changes must be exactly those of the serialized batch, as far as they concern the application, and include all its puts. */
-    void write(DeletedRanges ranges, StateBatch changes, byte[] serializedBatch, StallClock stalls)
+    /** What a write has given to RocksDB: its size, and the number of the application's changes in it. */
+    record Written(int bytes, int rows) {}
+
+    /**
+     * Writes a batch. The caller holds the store's write lock.
+     *
+     * @param spareDiskBytes as for {@link RowWrites#beforeWrite}
+     * @param encoder gets the application's changes that were not deferred, and serializes them with the ranges and the rest of the batch
+     */
+    Written write(
+            DeletedRanges ranges,
+            StateBatch batch,
+            long spareDiskBytes,
+            Function<Map<Bytes, Optional<Bytes>>, byte[]> encoder,
+            StallClock stalls)
             throws RocksDBException {
+        rows.checkIntact();
         committed.closeSpareCursor();
-        tombstones.forEach((keyspace, runs) -> runs.beforeWrite(changes.changes(keyspace)));
-        boolean written = false;
+        boolean done = false;
         try {
-            points.beforeWrite(changes.changes(Keyspace.USER), ranges);
-            write(serializedBatch, stalls);
-            written = true;
+            Map<Bytes, Optional<Bytes>> user = rows.beforeWrite(batch.changes(Keyspace.USER), ranges, spareDiskBytes);
+            byte[] encoded = encoder.apply(user);
+            tombstones.forEach(
+                    (keyspace, runs) -> runs.beforeWrite(keyspace == Keyspace.USER ? user : batch.changes(keyspace)));
+            try {
+                write(encoded, stalls);
+            } finally {
+                answers.afterWrite(batch.changes(Keyspace.SYSTEM));
+            }
+            long sequence = db.getLatestSequenceNumber();
+            rows.afterWrite(ranges, sequence);
+            done = true;
+            tombstones.values().forEach(runs -> runs.afterWrite(sequence));
+            return new Written(encoded.length, user.size());
         } finally {
-            answers.afterWrite(changes.changes(Keyspace.SYSTEM));
-            if (!written) {
-                points.afterFailedWrite();
+            if (!done) {
+                rows.afterFailedWrite(db.getLatestSequenceNumber());
             }
         }
-        long sequence = db.getLatestSequenceNumber();
-        points.afterWrite(sequence);
-        tombstones.values().forEach(runs -> runs.afterWrite(sequence));
+    }
+
+    /** Writes the next dirty rows, which changes no value that a reader sees. The caller holds the store's write lock. */
+    Written writeBack(int maxRows, BatchEncoder encoder, StallClock stalls) throws RocksDBException {
+        rows.checkIntact();
+        committed.closeSpareCursor();
+        boolean done = false;
+        try {
+            List<Map.Entry<Bytes, Bytes>> dirty = rows.nextDirty(maxRows);
+            byte[] encoded = encoder.encode(dirty);
+            tombstones.values().forEach(runs -> runs.beforeWrite(Map.of()));
+            write(encoded, stalls);
+            long sequence = db.getLatestSequenceNumber();
+            rows.afterWriteBack(dirty, sequence);
+            done = true;
+            tombstones.values().forEach(runs -> runs.afterWrite(sequence));
+            return new Written(encoded.length, dirty.size());
+        } finally {
+            if (!done) {
+                rows.refuse(new RocksDBException("changed rows could not be written"));
+            }
+        }
     }
 
     private void write(byte[] serializedBatch, StallClock stalls) throws RocksDBException {
@@ -320,12 +370,12 @@ final class StoreDatabase implements AutoCloseable {
     private boolean hasFewLiveBytes(long budgetBytes, Runnable checkOpen) throws RocksDBException {
         long left = Math.min(budgetBytes, totals().bytes() / 4 * 3);
         try (ReadOptions once = new ReadOptions().setFillCache(false);
-                RocksIterator rows = db.newIterator(once)) {
-            for (rows.seekToFirst(); rows.isValid() && left > 0; rows.next()) {
+                RocksIterator all = db.newIterator(once)) {
+            for (all.seekToFirst(); all.isValid() && left > 0; all.next()) {
                 checkOpen.run();
-                left -= rowBytes(rows.key().length - 1, rows.value().length);
+                left -= rowBytes(all.key().length - 1, all.value().length);
             }
-            rows.status();
+            all.status();
         }
         return left > 0;
     }
@@ -339,6 +389,15 @@ final class StoreDatabase implements AutoCloseable {
     /** True if memtables are being flushed, or wait for a thread to do it. */
     boolean isFlushing() throws RocksDBException {
         return db.getLongProperty(FLUSH_PENDING) > 0 || db.getLongProperty(RUNNING_FLUSHES) > 0;
+    }
+
+    /** Returns true if a flush or a compaction has failed, as on a full disk, or if that cannot be told. The next write then gives the cause. */
+    boolean hasFailedInBackground() {
+        try {
+            return db.getLongProperty("rocksdb.background-errors") > 0;
+        } catch (RocksDBException unknown) {
+            return true;
+        }
     }
 
     boolean isCompacting() throws RocksDBException {
@@ -363,7 +422,7 @@ final class StoreDatabase implements AutoCloseable {
     public void close() {
         committed.close();
         answers.close();
-        points.close();
+        rows.close();
         db.close();
         flushNow.close();
         flushLater.close();

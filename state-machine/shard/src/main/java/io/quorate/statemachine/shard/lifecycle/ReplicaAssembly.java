@@ -55,7 +55,7 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
             state.joinsLate();
         }
         state.checkpoints().useChecks(stores);
-        state.upkeep().useReaders(node.executors().prefetch());
+        state.upkeep().useReaders(node.executors().prefetch(), node.executors().compactions());
         Duration interval =
                 state.checkpointInterval().orElse(host.settings().disk().checkpointInterval());
         KeptLog kept = host.settings().kept().get();

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.store.apply;
 
+import io.quorate.statemachine.rocksdb.ManagedStore;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.wal.slot.SlotNeed;
@@ -44,6 +45,16 @@ final class CheckpointMaker {
      * @return what is durable afterwards; index -1 if nothing was applied yet
      */
     Position make(StateStore store, Optional<SlotNeed> need, LsnIndex index, BooleanSupplier allowed, Approval approval)
+            throws IOException {
+        Position position = publish(store, need, index, allowed, approval);
+        if (store instanceof ManagedStore managed) {
+            managed.saveHotKeys();
+        }
+        return position;
+    }
+
+    private Position publish(
+            StateStore store, Optional<SlotNeed> need, LsnIndex index, BooleanSupplier allowed, Approval approval)
             throws IOException {
         journal.makeDurable(store.position().lsn()); // most of it while nothing waits for the storage
         synchronized (storage) {

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.store.apply;
 
+import java.util.concurrent.RejectedExecutionException;
+import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.rocksdb.ManagedStore;
 import io.quorate.statemachine.rocksdb.StallClock;
 import io.quorate.statemachine.rocksdb.StoreBacklog;
@@ -36,6 +38,8 @@ public final class StoreUpkeep {
     /** Without a node, the thread that applies does all the reading. */
     private volatile Executor readers = task -> {};
 
+    private volatile Executor loader = task -> {};
+
     private CompletableFuture<Void> compaction = CompletableFuture.completedFuture(null);
 
     public StoreUpkeep(CheckpointStorage checkpoints) {
@@ -45,6 +49,21 @@ public final class StoreUpkeep {
     public void opened(StateStore open) {
         store = open instanceof ManagedStore managed ? Optional.of(managed) : Optional.empty();
         own = open instanceof OwnStateStore state ? Optional.of(state) : Optional.empty();
+        store.ifPresent(this::warmUp);
+    }
+
+    private void warmUp(ManagedStore open) {
+        try {
+            loader.execute(() -> {
+                try {
+                    open.warmUp();
+                } catch (StateStoreException e) {
+                    log.debug("the store of {} was not warmed up", checkpoints.directory(), e);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            log.debug("the node stops before the store of {} is warm", checkpoints.directory(), e);
+        }
     }
 
     /** As {@link ManagedStore#beginClose}. */
@@ -52,8 +71,13 @@ public final class StoreUpkeep {
         store.ifPresent(ManagedStore::beginClose);
     }
 
-    public void useReaders(Executor ofNode) {
+    /**
+     * @param ofNode shares the reads of a batch
+     * @param slow loads the row cache after an opening
+     */
+    public void useReaders(Executor ofNode, Executor slow) {
         readers = ofNode;
+        loader = slow;
     }
 
     /** As {@link ManagedStore#fetch}. The thread that applies calls it right after it has asked an application for its hints. */
