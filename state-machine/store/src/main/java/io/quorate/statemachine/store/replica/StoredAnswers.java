@@ -85,6 +85,8 @@ final class StoredAnswers {
 
     private static final Bytes COUNTS = Bytes.utf8("answers1");
 
+    private static final Bytes LIFETIME = Bytes.utf8("answers2/lifetime");
+
     private static final Bytes BY_SERIAL = Bytes.utf8("answers1/s");
 
     /** @param value the result, or its digest if it is stored apart */
@@ -139,6 +141,7 @@ final class StoredAnswers {
     private long next;
     private long bytes;
     private boolean changed;
+    private long lifetimeMillis = LONGEST_MILLIS;
 
     /** Whether a refusal of the entry that is being applied leaves its key unused. */
     private boolean refusalPasses;
@@ -163,6 +166,7 @@ final class StoredAnswers {
         this.maxBytes = maxBytes;
         this.featureLevel = featureLevel;
         this.results = new StoredResults(store, partial, maxBytes);
+        store.view(Keyspace.SYSTEM).get(LIFETIME).ifPresent(row -> lifetimeMillis = row.longAt(0));
         store.view(Keyspace.SYSTEM).get(COUNTS).filter(counts -> !partial).ifPresent(counts -> {
             oldest = counts.longAt(0);
             next = counts.longAt(Long.BYTES);
@@ -198,6 +202,17 @@ final class StoredAnswers {
         return bytes;
     }
 
+    /** Returns how long a key is remembered. */
+    long lifetimeMillis() {
+        return lifetimeMillis;
+    }
+
+    /** Stores another lifetime with the current batch. It needs feature level 14. */
+    void setLifetime(long millis) {
+        lifetimeMillis = millis;
+        batch.put(Keyspace.SYSTEM, LIFETIME, new Encoder().u64(millis).toBytes());
+    }
+
     /**
      * Returns the cluster time of the oldest key if the keys nearly fill their room. Keys expire oldest first, so this stays true for as
      * long as a key that was dropped to make room would have lasted. The store must hold the last batch.
@@ -223,7 +238,7 @@ final class StoredAnswers {
         Optional<Answer> first = record.keyDigest()
                 .flatMap(this::serialOf)
                 .map(this::answer)
-                .filter(answer -> nowMillis - answer.timeMillis() < LONGEST_MILLIS);
+                .filter(answer -> nowMillis - answer.timeMillis() < lifetimeMillis);
         if (first.isPresent()) {
             return first.map(answer -> isRepeat(record, answer)
                     ? repeat(answer)
