@@ -61,13 +61,14 @@ class PointReadsTest {
     void aReaderThatIsOvertakenByAWriteDoesNotCacheItsRow() throws IOException, RocksDBException {
         StateView latest = open(RowCaching.ON);
         PointReads points = database.points();
-        long sequence = points.latestSequence();
+        RowWrites writes = database.rows();
+        long sequence = writes.latestSequence();
         assertThat(points.cached(KEY, database.latest(), sequence)).isEmpty();
 
-        points.beforeWrite(Map.of(KEY, Optional.empty()), DeletedRanges.NONE);
+        writes.beforeWrite(Map.of(KEY, Optional.empty()), DeletedRanges.NONE, RowWrites.WRITE_THROUGH);
         points.offer(KEY, OLD, sequence);
         database.db().delete(KeyLayout.stored(Keyspace.USER, KEY));
-        points.afterWrite(database.db().getLatestSequenceNumber());
+        writes.afterWrite(DeletedRanges.NONE, database.db().getLatestSequenceNumber());
         points.offer(KEY, OLD, sequence);
 
         assertThat(latest.get(KEY)).isEmpty();
@@ -79,7 +80,7 @@ class PointReadsTest {
         assertThat(latest.get(KEY)).contains(OLD);
         StateBatch failing = new StateBatch();
         failing.put(Keyspace.USER, KEY, Bytes.utf8("new"));
-        assertThatThrownBy(() -> database.write(DeletedRanges.NONE, failing, null, new StallClock()))
+        assertThatThrownBy(() -> database.write(DeletedRanges.NONE, failing, RowWrites.WRITE_THROUGH, null, new StallClock()))
                 .isInstanceOf(NullPointerException.class);
 
         States.put(store, 1, States.key(1), OLD);

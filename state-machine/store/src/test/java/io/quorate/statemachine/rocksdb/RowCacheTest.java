@@ -18,6 +18,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RowCacheTest {
     private static final Bytes VALUE = States.noise(0, 256);
 
+    private final RowOwner first = new RowOwner(1);
+    private final RowOwner second = new RowOwner(2);
+
     @BeforeAll
     static void loadLibrary() {
         NativeLibrary.load();
@@ -27,13 +30,17 @@ class RowCacheTest {
         return Bytes.utf8(Integer.toString(number));
     }
 
-    private static void putAll(RowCache cache, long owner, int from, int to, Bytes value) {
-        IntStream.range(from, to).forEach(row -> cache.change(owner, key(row), Optional.of(value), 1));
+    private static void putAll(RowCache cache, RowOwner owner, int from, int to, Bytes value) {
+        IntStream.range(from, to).forEach(row -> cache.change(writeThrough(owner, 1), key(row), Optional.of(value)));
     }
 
-    private static long present(RowCache cache, long owner, int from, int to) {
+    private static RowChanges writeThrough(RowOwner owner, long sequence) {
+        return new RowChanges(owner, sequence, RowWrites.WRITE_THROUGH);
+    }
+
+    private static long present(RowCache cache, RowOwner owner, int from, int to) {
         return IntStream.range(from, to)
-                .filter(row -> cache.get(owner, key(row), 0, 1).isPresent())
+                .filter(row -> cache.get(owner, key(row), 1).isPresent())
                 .count();
     }
 
@@ -46,13 +53,13 @@ class RowCacheTest {
         try (RowCache cache = new RowCache(budgetBytes, false)) {
             for (int step = 0; step < 100_000; step++) {
                 Bytes key = key(random.nextInt(1 + random.nextInt(budgetBytes / 20)));
-                Optional<Bytes> found = cache.get(1, key, 0, step);
+                Optional<Bytes> found = cache.get(first, key, step);
                 if (found.isPresent()) {
                     assertThat(found).contains(model.get(key));
                 }
                 Optional<Bytes> value = Optional.of(States.noise(step, random.nextInt(step < 50_000 ? 600 : 12)))
                         .filter(any -> random.nextInt(10) > 0);
-                cache.change(1, key, value, step);
+                cache.change(writeThrough(first, step), key, value);
                 model.put(key, value.orElse(null));
                 if (step % 100 == 0) {
                     assertThat(cache.usedBytes()).isLessThanOrEqualTo(budgetBytes);
@@ -67,8 +74,8 @@ class RowCacheTest {
         long directBytes = directBytes();
         try (RowCache cache = new RowCache(32 << 20, false)) {
             assertThat(cache.usedBytes()).isLessThan(1000);
-            putAll(cache, 1, 0, 150_000, VALUE);
-            assertThat(present(cache, 1, 0, 150_000) * VALUE.length()).isGreaterThan(24 << 20);
+            putAll(cache, first, 0, 150_000, VALUE);
+            assertThat(present(cache, first, 0, 150_000) * VALUE.length()).isGreaterThan(24 << 20);
             assertThat(directBytes() - directBytes).isLessThan(8 << 20);
         }
     }
@@ -82,37 +89,38 @@ class RowCacheTest {
     @Test
     void rowsThatAreReadOutlastAFloodOfAnotherOwner() {
         try (RowCache cache = new RowCache(1 << 20, false)) {
-            putAll(cache, 1, 0, 100, VALUE);
+            putAll(cache, first, 0, 100, VALUE);
             for (int flood = 0; flood < 20; flood++) {
-                assertThat(present(cache, 1, 0, 100)).isGreaterThan(95);
-                putAll(cache, 2, 1000 * flood, 1000 * (flood + 1), VALUE);
+                assertThat(present(cache, first, 0, 100)).isGreaterThan(95);
+                putAll(cache, second, 1000 * flood, 1000 * (flood + 1), VALUE);
             }
-            assertThat(present(cache, 2, 0, 1000)).isZero();
+            assertThat(present(cache, second, 0, 1000)).isZero();
         }
     }
 
     @Test
     void garbageOfResizedRowsAndOfClosedStoresIsReusedBeforeMoreIsAllocated() {
         try (RowCache cache = new RowCache(16 << 20, false)) {
-            putAll(cache, 0, 0, 1000, VALUE);
-            for (int owner = 1; owner < 50; owner++) {
+            putAll(cache, first, 0, 1000, VALUE);
+            for (int id = 2; id <= 50; id++) {
+                RowOwner owner = new RowOwner(id);
                 putAll(cache, owner, 0, 500, VALUE);
                 putAll(cache, owner, 0, 500, VALUE.slice(0, 200));
                 cache.forget(owner);
             }
             assertThat(cache.usedBytes()).isLessThan(2 << 20);
-            assertThat(present(cache, 0, 0, 1000)).isGreaterThan(900);
+            assertThat(present(cache, first, 0, 1000)).isGreaterThan(900);
         }
     }
 
     @Test
     void aRowThatGrowsTooLargeLosesItsOldValue() {
         try (RowCache cache = new RowCache(16 << 20, false)) {
-            putAll(cache, 1, 0, 1, VALUE);
-            putAll(cache, 1, 0, 1, States.noise(1, (1 << 16) + VALUE.length()));
-            cache.change(1, States.noise(2, 1 << 16), Optional.of(VALUE), 1);
-            assertThat(cache.get(1, key(0), 0, 1)).isEmpty();
-            assertThat(cache.get(1, Bytes.EMPTY, 0, 1)).isEmpty();
+            putAll(cache, first, 0, 1, VALUE);
+            putAll(cache, first, 0, 1, States.noise(1, (1 << 16) + VALUE.length()));
+            cache.change(writeThrough(first, 1), States.noise(2, 1 << 16), Optional.of(VALUE));
+            assertThat(cache.get(first, key(0), 1)).isEmpty();
+            assertThat(cache.get(first, Bytes.EMPTY, 1)).isEmpty();
         }
     }
 }

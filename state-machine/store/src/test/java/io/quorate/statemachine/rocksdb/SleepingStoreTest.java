@@ -219,7 +219,8 @@ class SleepingStoreTest {
                         Position.START,
                         Optional.empty(),
                         () -> factory.open(root.resolve(name), Optional.empty()),
-                        spare))
+                        spare,
+                        () -> false))
                 .toList();
         stores.forEach(store -> States.put(store, 0, KEY, States.noise(1, 1000)));
 
