@@ -208,6 +208,10 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
         }
     }
 
+    StoreDatabase database() {
+        return database;
+    }
+
     NativeGuard guard() {
         return guard;
     }

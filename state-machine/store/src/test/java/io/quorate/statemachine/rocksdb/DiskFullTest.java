@@ -99,6 +99,45 @@ class DiskFullTest {
         }
     }
 
+    /** The store takes the disk for a large one, as it does between two measurements. */
+    private RocksDbStateStore withDirtyRows() {
+        RocksDbStateStore store = (RocksDbStateStore) factory.open(mount.resolve("live"), Optional.empty());
+        store.measureDiskWith(() -> 1L << 40);
+        CachedStores.makeDirty(store, 50);
+        return store;
+    }
+
+    @Test
+    void readersKeepTheDirtyRowsThatAFailedWriteHasReplaced() {
+        try (RocksDbStateStore store = withDirtyRows()) {
+            assertThatThrownBy(() -> {
+                        for (long index = store.position().index() + 1; index < 1_000_000; index++) {
+                            StateBatch batch = CachedStores.batchOf(50, States.key(index));
+                            batch.put(Keyspace.USER, States.key(100 + index), States.noise(index, VALUE_BYTES));
+                            store.write(batch, States.position(index));
+                        }
+                    })
+                    .hasMessageContaining("disk is full");
+
+            CachedStores.assertReads(store, 50, States.key(store.position().index()));
+            assertThatThrownBy(() -> store.checkpoint(mount.resolve("checkpoint")))
+                    .hasMessageContaining("failed before, reopen it");
+        }
+    }
+
+    @Test
+    void dirtyRowsStayReadableIfTheirCheckpointFindsTheDiskFull() throws IOException {
+        try (RocksDbStateStore store = withDirtyRows()) {
+            fill(mount.resolve("ballast"));
+
+            assertThatThrownBy(() -> store.checkpoint(mount.resolve("checkpoint")))
+                    .hasMessageContaining("disk is full");
+
+            CachedStores.assertReads(store, 50, CachedStores.DIRTY);
+            assertThat(mount.resolve("checkpoint")).doesNotExist();
+        }
+    }
+
     @Test
     void deletionsFreeSpaceAfterACompactionHasRunOutOfIt() throws IOException {
         Files.write(mount.resolve("ballast"), new byte[2 << 20]);

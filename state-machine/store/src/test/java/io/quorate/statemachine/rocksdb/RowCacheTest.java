@@ -113,6 +113,47 @@ class RowCacheTest {
         }
     }
 
+    /** Large rows fill the segments first, and small ones the buckets. Small rows then make the index grow into the last segments. */
+    @Test
+    void dirtyRowsOutlastAnyFlood() {
+        IntStream.of(0, 20, 200).forEach(this::floodDirtyRows);
+    }
+
+    private void floodDirtyRows(int valueBytes) {
+        Bytes dirty = States.noise(1, valueBytes);
+        try (RowCache cache = new RowCache(64 << 10, false)) {
+            RowChanges write = new RowChanges(first, 2, Long.MAX_VALUE);
+            for (int row = 0; row < 3000; row++) {
+                putAll(cache, first, row, row + 1, States.noise(0, valueBytes));
+                cache.change(write, key(row), Optional.of(dirty));
+            }
+            putAll(cache, second, 0, 5000, Bytes.EMPTY);
+            putAll(cache, second, 0, 1000, VALUE.slice(0, 200));
+
+            assertThat(write.dirtied())
+                    .hasSizeBetween(150, 2000)
+                    .allSatisfy(key -> assertThat(cache.deferred(first, key, 2)).contains(dirty));
+            assertThat(cache.usedBytes()).isLessThanOrEqualTo(64 << 10);
+        }
+    }
+
+    /** A warm-up finds a row missing if it is hidden and has just been written back, and offers it at the earlier sequence number. */
+    @Test
+    void anOfferedRowDoesNotUnpinTheVersionThatASnapshotNeeds() {
+        try (RowCache cache = new RowCache(1 << 20, false)) {
+            putAll(cache, first, 0, 1, Bytes.EMPTY);
+            assertThat(cache.change(new RowChanges(first, 2, Long.MAX_VALUE), key(0), Optional.of(VALUE)))
+                    .isTrue();
+            first.hideBefore(3);
+            first.addView(3);
+            cache.settle(first, key(0), 4, false);
+
+            cache.fill(first, key(0), VALUE, 3, sequence -> true);
+
+            assertThat(cache.deferred(first, key(0), 3)).contains(VALUE);
+        }
+    }
+
     @Test
     void aRowThatGrowsTooLargeLosesItsOldValue() {
         try (RowCache cache = new RowCache(16 << 20, false)) {
