@@ -92,7 +92,7 @@ final class RowStripe implements AutoCloseable {
             if (isLatest(rowIn(slot), owner, key)) {
                 return false;
             }
-            replace(slot, sequence);
+            replace(slot, rowIn(slot).until()); // It may have been written back after this sequence number.
         }
         return add(owner, hash, key, value, sequence, CachedRow.CLEAN, false);
     }

@@ -86,7 +86,8 @@ final class RowWrites implements AutoCloseable {
 
     /** Returns true if a read without a snapshot cannot have missed a dirty row that a write was replacing. The caller asks after it has read. */
     boolean isReliable(long sequence) {
-        return isCurrent(sequence) || !hasDeferredAt(sequence);
+        // A failed write leaves the sequence number current.
+        return isCurrent(sequence) && rescued.isEmpty() || !hasDeferredAt(sequence);
     }
 
     /** Returns false if RocksDB has every value of this sequence number. */

@@ -315,13 +315,14 @@ class DeferredRowsTest {
         ScriptedReplica replica = new ScriptedReplica(store);
         replica.commit(state -> {
             state.get(KEY);
-            state.put(States.key(1), Bytes.wrap(new byte[100_000]));
+            state.put(Bytes.utf8("a"), Bytes.wrap(new byte[300_000]));
+            state.put(Bytes.utf8("z"), Bytes.wrap(new byte[300_000]));
             return ApplyResult.OK;
         });
         failWrite(batchOf(1, NEWER), () -> {});
 
         replica.commit(state -> {
-            state.deleteRange(KEY, Optional.empty());
+            state.deleteRange(Bytes.EMPTY, Optional.empty());
             return ApplyResult.OK;
         });
 
