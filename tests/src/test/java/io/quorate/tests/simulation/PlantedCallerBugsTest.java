@@ -30,7 +30,7 @@ class PlantedCallerBugsTest {
                 "aKeyIsTheSameCallersDirectlyAndThroughANode",
                 Patch.ofMain(
                         "state-machine/store",
-                        "io.quorate.statemachine.store.replica.StoredAnswers",
+                        "io.quorate.statemachine.store.replica.KeyedAnswer",
                         "if (caller.isEmpty()) {",
                         "if (record != null) {")),
         A_KEY_IS_LOST_IN_THE_UPGRADE(
@@ -38,7 +38,7 @@ class PlantedCallerBugsTest {
                 "aRepeatWorksAcrossTheUpgradeAndItsSessionThenHasAnOwner",
                 Patch.ofMain(
                         "state-machine/store",
-                        "io.quorate.statemachine.store.replica.StoredAnswers",
+                        "io.quorate.statemachine.store.replica.KeyedAnswer",
                         "(services ? PRIVATE : 0)",
                         "PRIVATE")),
         A_WRITER_IS_BELIEVED(

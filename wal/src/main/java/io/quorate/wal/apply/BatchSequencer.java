@@ -421,7 +421,7 @@ public final class BatchSequencer {
             sessions.eraseResults();
         }
         return answerErasure
-                .apply(first ? new ResultErasure(clusterTimeMillis, 0) : step)
+                .apply(first ? ResultErasure.startingAt(clusterTimeMillis) : step)
                 .map(next -> ApplyResult.of(next.encode()))
                 .orElse(ApplyResult.OK);
     }

@@ -157,7 +157,7 @@ final class BatchEncoder {
     private void add(Keyspace keyspace, Bytes key, Optional<Bytes> value) {
         bytes[end++] = value.isPresent() ? PUT : DELETE;
         putVarint(1 + key.length());
-        bytes[end++] = KeyLayout.code(keyspace);
+        bytes[end++] = KeyLayout.code(keyspace, key);
         putBytes(key);
         if (value.isPresent()) {
             putString(value.get());

@@ -40,7 +40,7 @@ final class RangeScan {
         while (isBefore(start, end)) {
             boolean limited = newRuns < MAX_NEW_RUNS;
             try {
-                visit(cursor.between(stored(start), stored(end), limited), start, end, visitor);
+                visit(cursor.between(stored(start), bound(end), limited), start, end, visitor);
                 return;
             } catch (RocksDBException e) {
                 if (!limited || e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
@@ -88,7 +88,7 @@ final class RangeScan {
         while (isBefore(start, end)) {
             Bytes nextRun = runs.nextStart(start);
             Bytes stop = isBefore(nextRun, end) ? nextRun : end;
-            RocksIterator iterator = cursor.between(stored(start), stored(stop), false);
+            RocksIterator iterator = cursor.between(stored(start), bound(stop), false);
             iterator.seek(stored(start));
             if (iterator.isValid()) {
                 return KeyLayout.given(iterator.key());
@@ -99,7 +99,11 @@ final class RangeScan {
         return end;
     }
 
-    private byte[] stored(Bytes bound) {
-        return KeyLayout.bound(keyspace, bound);
+    private byte[] stored(Bytes key) {
+        return KeyLayout.stored(keyspace, key);
+    }
+
+    private byte[] bound(Bytes end) {
+        return KeyLayout.bound(keyspace, end);
     }
 }

@@ -1,6 +1,8 @@
 package io.quorate.statemachine.rocksdb;
 
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.store.AnswerKeys;
+import io.quorate.statemachine.store.KeyGaps;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.wal.log.Bytes;
@@ -98,10 +100,10 @@ final class RocksDbView implements StateView {
                 if (ofApplication) {
                     database.readMix().scanned();
                 }
-                if (reverse) {
-                    new ReverseScan(cursor, keyspace, database.tombstones(keyspace)).run(from, to, whileOpen);
+                if (KeyLayout.spansPosition(keyspace, from, to.orElse(KeyGaps.END))) {
+                    scanAroundPosition(cursor, from, to, whileOpen, reverse);
                 } else {
-                    new RangeScan(cursor, keyspace, database.tombstones(keyspace)).run(from, to, whileOpen);
+                    scanRange(cursor, from, to, whileOpen, reverse);
                 }
                 reusable = ofApplication;
             } finally {
@@ -115,6 +117,29 @@ final class RocksDbView implements StateView {
             throw failed(e);
         } finally {
             lease.exit();
+        }
+    }
+
+    private void scanAroundPosition(ScanCursor cursor, Bytes from, Optional<Bytes> to, Visitor visitor, boolean reverse)
+            throws RocksDBException {
+        Bytes middle = AnswerKeys.SEGMENTS;
+        boolean[] wanted = {true};
+        Visitor first = (key, value) -> {
+            wanted[0] = visitor.visit(key, value);
+            return wanted[0];
+        };
+        scanRange(cursor, reverse ? middle : from, reverse ? to : Optional.of(middle), first, reverse);
+        if (wanted[0]) {
+            scanRange(cursor, reverse ? from : middle, reverse ? Optional.of(middle) : to, visitor, reverse);
+        }
+    }
+
+    private void scanRange(ScanCursor cursor, Bytes from, Optional<Bytes> to, Visitor visitor, boolean reverse)
+            throws RocksDBException {
+        if (reverse) {
+            new ReverseScan(cursor, keyspace, database.tombstones(keyspace)).run(from, to, visitor);
+        } else {
+            new RangeScan(cursor, keyspace, database.tombstones(keyspace)).run(from, to, visitor);
         }
     }
 

@@ -69,7 +69,7 @@ class KeyLayoutTest {
     void whileAStoreIsLoadedOnlyItsLastTableReachesBeyondItsKeys() throws RocksDBException {
         assertThat(tablesOf(factory.openToLoad(root.resolve("live"))))
                 .hasSizeGreaterThan(1)
-                .filteredOn(table -> table.largestKey()[0] != KeyLayout.code(Keyspace.USER))
+                .filteredOn(table -> table.largestKey()[0] != KeyLayout.code(Keyspace.USER, Bytes.EMPTY))
                 .hasSize(1);
     }
 

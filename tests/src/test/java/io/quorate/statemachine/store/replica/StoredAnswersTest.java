@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The formats and limits of idempotency keys, with room for four. */
+/** The formats and limits of idempotency keys below feature level 14, with room for four. */
 class StoredAnswersTest {
     private static final long TEN_MINUTES = 600_000;
     private static final long DAY = 86_400_000;
@@ -91,7 +91,7 @@ class StoredAnswersTest {
         long counted = answers.bytes();
         answers.begin(new StateBatch());
 
-        ResultErasure second = answers.erase(new ResultErasure(7, 0)).orElseThrow();
+        ResultErasure second = answers.erase(ResultErasure.startingAt(7)).orElseThrow();
 
         assertThat(HexFormat.of().formatHex(second.encode().toArray()))
                 .isEqualTo("fe0100000000000000070000000000000400");
