@@ -205,6 +205,8 @@ class CommandAnswersTest {
                 "standby arbiter remove orders",
                 "standby switchover orders " + nodes.address(1) + " --yes",
                 "shards split events --yes",
+                "shards idempotency events",
+                "shards idempotency events --lifetime 2d",
                 "shards claim events",
                 "shards trim events --yes",
                 "standby detach events --yes",

@@ -114,6 +114,7 @@ class OptionValuesTest {
             Map.entry("--http-port", COUNTS),
             Map.entry("--flush", TIMES_ABOVE_ZERO),
             Map.entry("--state-every", List.of("soon", "99999999h", "")),
+            Map.entry("--lifetime", List.of("0s", "59s", "91d", "soon", "")),
             Map.entry("--keep", List.of("-1s", "soon", "")),
             Map.entry("--key", FILES_TO_READ),
             Map.entry("--s3-endpoint", List.of("s3.example.org", "")),

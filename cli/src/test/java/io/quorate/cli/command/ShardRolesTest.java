@@ -55,12 +55,13 @@ class ShardRolesTest {
     private static final List<String> ENGINES = List.of("raft", "paxos", "gossip");
     private static final String DISCOVERY = "hello status nodes.list shards.list routes.list";
     private static final String READS = DISCOVERY + " query log.tail log.changes log.numbering log.outcomes"
-            + " pending.count requests.list slots.list skips.list versions.survey arbiter.status";
+            + " pending.count requests.list slots.list skips.list versions.survey arbiter.status idempotency.lifetime";
     private static final String LEASES =
             "arbiter.record.poll arbiter.record.create arbiter.record.claim arbiter.record.release";
     private static final String SHIPS = "arbiter.standby.poll arbiter.standby.release arbiter.standby.guard";
     private static final String OPERATES = READS + " " + LEASES + " " + SHIPS
-            + " slots.change checkpoint digest verify leader.transfer shard.promote shard.demote archive.complete";
+            + " slots.change checkpoint digest verify leader.transfer shard.promote shard.demote archive.complete"
+            + " idempotency.setLifetime";
     private static final Bytes KEY = Bytes.utf8("key");
 
     @TempDir

@@ -101,9 +101,8 @@ final class MetricHelp {
             Map.entry("quorate_log_dropped_lines_total", "Lines that the daemon's log did not take."),
             Map.entry("quorate_audit_dropped_records_total", "Audit records that the daemon's log did not take."),
             Map.entry("quorate_sessions", "Writer sessions that are open."),
-            Map.entry(
-                    "quorate_idempotency_bytes",
-                    "What idempotency keys and their small results count towards their limit."),
+            Map.entry("quorate_idempotency_bytes", "Size of the idempotency keys and their small results."),
+            Map.entry("quorate_idempotency_lifetime_seconds", "How long the shard keeps an idempotency key."),
             Map.entry("quorate_store_level0_tables", "Tables that were flushed and not yet compacted."),
             Map.entry("quorate_store_compaction_pending_bytes", "What the compactions of the store must rewrite."),
             Map.entry("quorate_store_stall_seconds_total", "Time that writes have waited for flushes and compactions."),

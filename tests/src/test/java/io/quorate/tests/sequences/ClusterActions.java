@@ -57,6 +57,13 @@ final class ClusterActions {
                     world -> world.main.shards().filter(world.main::serves),
                     (world, step) -> world.run(world.main, "snapshot take %s", step.argument(0))),
             new Action(
+                    "lifetime",
+                    Feature.ROUTINE,
+                    2,
+                    world -> world.main.shards().filter(world.main::serves),
+                    (world, step) ->
+                            world.run(world.main, "shards idempotency %s --lifetime 1h --yes", step.argument(0))),
+            new Action(
                     "transfer",
                     Feature.ROUTINE,
                     3,

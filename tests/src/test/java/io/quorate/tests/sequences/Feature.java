@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  */
 enum Feature {
     BASIC(100),
-    ROUTINE(15, "/ snapshot transfer?"),
+    ROUTINE(15, "/ lifetime? snapshot transfer?"),
     RECREATION(30, "/ recreate", "restore-files / recreate?", "/ stop? remove create? start-all?"),
     MEMBERS(25, "/ add-peer remove-peer?", "/ move-replica", "/ stop? remove-absent-peer? add-peer start-all?"),
     EVACUATION(15, "/ replace", "/ rebalance drain? remove-node?", "/ stop? replace start-all?"),

@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -60,6 +61,7 @@ public final class BatchSequencer {
     private Function<LogRecord, Optional<Rejected>> foreignKeys = record -> Optional.empty();
     private Function<LogEntry, ApplyResult> keyChanges = entry -> ApplyResult.refusal("this log keeps no keys");
     private Function<ResultErasure, Optional<ResultErasure>> answerErasure = step -> Optional.empty();
+    private LongConsumer keyLifetime = millis -> {};
     private boolean inheriting;
     private Consumer<ShippedEntries> beforeShipped = shipped -> {};
     private long repeatedBytes;
@@ -102,6 +104,11 @@ public final class BatchSequencer {
     /** Sets what erases some answers to idempotency keys, and returns the next step if more remain. */
     public void eraseAnswersWith(Function<ResultErasure, Optional<ResultErasure>> erasure) {
         answerErasure = erasure;
+    }
+
+    /** Sets what stores a new {@link IdempotencyLifetime}, in milliseconds. */
+    public void setKeyLifetimeWith(LongConsumer lifetime) {
+        keyLifetime = lifetime;
     }
 
     /**
@@ -396,6 +403,9 @@ public final class BatchSequencer {
         if (ResultErasure.isStep(record)) {
             return eraseResults(ResultErasure.decode(record.payload()));
         }
+        if (IdempotencyLifetime.isChange(record)) {
+            return setKeyLifetime(IdempotencyLifetime.decode(record.payload()));
+        }
         if (record.kind() == EntryKind.KEYS) {
             return versions.current().featureLevel() >= VersionSupport.OWNERSHIP
                     ? keyChanges.apply(entry)
@@ -424,6 +434,15 @@ public final class BatchSequencer {
                 .apply(first ? ResultErasure.startingAt(clusterTimeMillis) : step)
                 .map(next -> ApplyResult.of(next.encode()))
                 .orElse(ApplyResult.OK);
+    }
+
+    private ApplyResult setKeyLifetime(IdempotencyLifetime lifetime) {
+        if (versions.current().featureLevel() < VersionSupport.SAFE_DEFAULTS) {
+            return ApplyResult.refusal(
+                    "a lifetime of idempotency keys needs feature level " + VersionSupport.SAFE_DEFAULTS);
+        }
+        keyLifetime.accept(lifetime.value().toMillis());
+        return ApplyResult.OK;
     }
 
     /** A restore of an older copy gets its numbering and the feature level for that in one entry. */

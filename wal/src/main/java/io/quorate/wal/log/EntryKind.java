@@ -37,7 +37,7 @@ public enum EntryKind {
     GUARD(11),
     /**
      * Changes which keys the shard keeps, from feature level 10 on. Payload: {@code KeysCommand}. From level 11 it may also be a step of a
-     * migration. Outside of any session.
+     * migration, and from level 14 an erasure of results or a lifetime of idempotency keys. Outside of any session.
      */
     KEYS(12),
     /** Does nothing, from feature level 12 on. It lets an idle leader log a batch, whose header has the latest outcomes. Outside of any session. */

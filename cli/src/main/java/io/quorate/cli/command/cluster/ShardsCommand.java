@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "shards",
         description = {
-            "Lists, creates, upgrades, splits, trims and removes shards, and lets halted ones go on.",
+            "Lists, creates, upgrades, splits, trims, configures and removes shards, and lets halted ones go on.",
             "",
             "A shard is a replicated log with an application, such as 'kv' (keys and values) or 'log' (entries under"
                     + " their LSN)."
@@ -48,6 +48,7 @@ import picocli.CommandLine.Parameters;
             ShardsSplitCommand.class,
             ShardsClaimCommand.class,
             ShardsTrimCommand.class,
+            ShardsIdempotencyCommand.class,
             ShardsSkipCommand.class,
             ShardsReconcileCommand.class,
             ShardsRemoveCommand.class

@@ -16,6 +16,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.Zones;
 import io.quorate.topology.layout.Redundancy;
+import io.quorate.wal.apply.IdempotencyLifetime;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.Compression;
@@ -139,6 +140,18 @@ public final class Converters {
                 throw new TypeConversionException("'" + text + "' is more than " + DurationText.format(MOST));
             }
             return time;
+        }
+    }
+
+    /** A lifetime of idempotency keys. */
+    public static final class Lifetime implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            try {
+                return new IdempotencyLifetime(duration(text)).value();
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException("'" + text + "' is not from 1m to 90d");
+            }
         }
     }
 

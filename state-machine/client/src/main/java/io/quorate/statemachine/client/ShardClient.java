@@ -62,9 +62,10 @@ public interface ShardClient {
      * and result, even if that was a refusal. Another command under the key ends as {@code Rejected(IDEMPOTENCY_KEY_REUSED)}. A {@code
      * Rejected} repeat says nothing about earlier attempts.
      *
-     * <p>The shard keeps a key for 24 hours of cluster time. Once keys fill 512 MiB, it drops the oldest earlier, but none
-     * within ten minutes. From feature level 10, large results have 512 MiB of their own; a repeat whose result was dropped changes nothing,
-     * and ends as {@code Indeterminate}. Concern ONE counts as MAJORITY. The shard needs Raft or Paxos, and feature level 9.
+     * <p>The shard keeps a key for 24 hours of cluster time, unless an operator has set another lifetime. Below feature level 14, it drops the
+     * oldest earlier once keys fill 512 MiB, but none within ten minutes. From feature level 10, large results have 512 MiB of their own;
+     * a repeat whose result was dropped changes nothing, and ends as {@code Indeterminate}.
+     * Concern ONE counts as MAJORITY. The shard needs Raft or Paxos, and feature level 9.
      */
     default ShardClient idempotent(IdempotencyKey key) {
         throw new UnsupportedOperationException(getClass().getName() + " does not support idempotency keys");

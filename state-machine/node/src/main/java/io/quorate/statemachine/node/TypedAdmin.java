@@ -2,6 +2,7 @@ package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.cluster.admin.EachReplica;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
+import io.quorate.statemachine.cluster.admin.LifetimeCalls;
 import io.quorate.statemachine.cluster.admin.NodeRemoval;
 import io.quorate.statemachine.cluster.admin.Reconciliation;
 import io.quorate.statemachine.cluster.admin.RouteShards;
@@ -47,6 +48,7 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
+import io.quorate.wal.apply.IdempotencyLifetime;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.chunk.ChunkUse;
@@ -385,6 +387,23 @@ public final class TypedAdmin {
     @Internal
     public Map<String, ReplicaResult<Logged>> purge(ShardId shard, boolean discardJournals) {
         return new ShardPurge(calls, shard, timeout).run(discardJournals);
+    }
+
+    /** Returns how long a Raft or Paxos shard keeps idempotency keys: 24 hours, unless another lifetime was set. */
+    public Duration idempotencyLifetime(ShardId shard) {
+        return new LifetimeCalls(calls, shard).get();
+    }
+
+    /**
+     * Sets how long a shard keeps idempotency keys, including the stored ones, through an entry of its log. A repeated call is safe.
+     *
+     * @param lifetime from 1 minute to 90 days
+     * @return the lifetime in force, which has whole milliseconds
+     * @throws IllegalArgumentException if the lifetime is outside of that range
+     * @throws AdminException {@code REFUSED} for a gossip shard, for a standby, and below feature level 14
+     */
+    public Duration setIdempotencyLifetime(ShardId shard, Duration lifetime) {
+        return new LifetimeCalls(calls, shard).set(new IdempotencyLifetime(lifetime));
     }
 
     /** State digests of every member with data that can be reached, by node. */

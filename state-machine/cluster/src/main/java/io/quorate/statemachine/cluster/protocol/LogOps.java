@@ -51,6 +51,10 @@ public final class LogOps {
             change("purge.begin", Of.class, AdminOperation.Empty.class);
     public static final AdminOperation<Of, AdminOperation.Empty> CHECK_PURGE =
             read("purge.check", Of.class, AdminOperation.Empty.class, Access.OPERATOR);
+    public static final AdminOperation<Of, Lifetime> LIFETIME =
+            read("idempotency.lifetime", Of.class, Lifetime.class, Access.STATUS);
+    public static final AdminOperation<Lifetime, Lifetime> SET_LIFETIME =
+            change("idempotency.setLifetime", Lifetime.class, Lifetime.class);
     public static final AdminOperation<Of, Versions> VERSIONS =
             read("versions.survey", Of.class, Versions.class, Access.STATUS);
     public static final AdminOperation<Raise, Upgrade> RAISE = change("versions.raise", Raise.class, Upgrade.class);
@@ -99,6 +103,8 @@ public final class LogOps {
     public record Remains(List<String> copies) {}
 
     public record LateSlots(List<String> slots) {}
+
+    public record Lifetime(ShardId shard, long lifetimeMillis) implements ShardRequest {}
 
     public record Query(
             ShardId shard,

@@ -31,8 +31,8 @@ public final class AdminProtocol {
         return new AdminException(
                 AdminError.REFUSED,
                 "shard " + shard + " is a gossip shard: it has no leader and no total order, so it has no leadership"
-                        + " transfer, slots, standbys, archives, snapshots, splits, striped objects, skips, upgrades or"
-                        + " reads by LSN. Add a replica for another copy, export it for a backup, or use a Raft or Paxos"
+                        + " transfer, slots, standbys, archives, snapshots, splits, striped objects, skips, upgrades,"
+                        + " idempotency keys or reads by LSN. Add a replica for another copy, export it for a backup, or use a Raft or Paxos"
                         + " shard");
     }
 

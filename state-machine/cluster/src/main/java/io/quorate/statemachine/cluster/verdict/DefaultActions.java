@@ -129,6 +129,13 @@ final class DefaultActions {
         return steps;
     }
 
+    private static List<NextAction> upgradeForKeys(String shard, String meanwhile) {
+        return List.of(
+                run("shards", "upgrade", "meta").explained("Run it once all nodes have feature level 14."),
+                run("shards", "upgrade", shard).explained("From level 14, only the disk limits idempotency keys."),
+                inspect(meanwhile));
+    }
+
     private static NextAction rebuild(String shard) {
         return giveUp("salvage", "rebuild", shard)
                 .explained("If too few replicas are intact for a repair, combine their intact entries.");
@@ -220,7 +227,7 @@ final class DefaultActions {
                         run("snapshot", "take", shard).explained("Remove the cause, and then take a checkpoint."),
                         inspect("Read the node's log, and check its disk."));
             case IDEMPOTENCY_KEYS_FULL ->
-                List.of(WAIT, inspect("Send fewer keys. If the shard is below feature level 10, upgrade it."));
+                upgradeForKeys(shard, "Until then, send fewer keys.");
             case SESSIONS_FULL ->
                 List.of(
                         WAIT,
@@ -366,7 +373,7 @@ final class DefaultActions {
                         "Restore what you need from those backups, and then delete them. If the place refuses deletions,"
                                 + " allow them."));
             case IDEMPOTENCY_KEYS_EVICTED ->
-                List.of(WAIT, inspect("Retry sooner than that, send fewer keys, or split the shard."));
+                upgradeForKeys(shard, "Until then, retry sooner than that, or send fewer keys.");
             case TIME_AHEAD -> List.of(inspect("Correct the nodes' clocks. The shard's time never goes back."));
             case STANDBY_IDLE -> List.of(inspect("Attach it to the new primary, or promote or remove it."));
             case DETACHMENT_UNCONFIRMED ->

@@ -23,23 +23,13 @@ import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.stripe.UserFiles;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 
 /** A shard leader's part in a split or a switchover. Blocking. */
 final class HandOverOperations {
     private HandOverOperations() {}
 
     static LogState state(ManagedShard shard, Duration timeout) {
-        VersionOperations.checkLeads(shard);
-        try {
-            shard.shipping().fencing().catchUp(timeout).join();
-        } catch (CompletionException e) {
-            throw new AdminException(
-                    AdminError.NOT_LEADER,
-                    "no majority confirms the leader of shard "
-                            + shard.descriptor().shard(),
-                    e);
-        }
+        VersionOperations.confirmLeads(shard, timeout);
         FollowedLog.Standing standing = shard.shipping().standing();
         StoredTimers.Summary timers = shard.shipping().timers();
         LogStatus status = shard.status();

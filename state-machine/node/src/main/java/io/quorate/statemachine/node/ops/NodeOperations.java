@@ -228,6 +228,8 @@ public final class NodeOperations implements AdminHandler {
                 LogOps.PURGE_SLOTS,
                 request -> new LogOps.LateSlots(shard(request).purge().lateSlots()));
         serve(LogOps.CHECK_PURGE, request -> PurgeOperations.finish(shards(), shard(request)));
+        onShard(LogOps.LIFETIME, (shard, request, timeout) -> IdempotencyOperations.lifetime(shard, timeout));
+        onShard(LogOps.SET_LIFETIME, IdempotencyOperations::setLifetime);
         serve(LogOps.DIGEST, request -> VerifyOperations.digest(replica(request.shard())));
         serve(
                 RequestReport.OPERATION,

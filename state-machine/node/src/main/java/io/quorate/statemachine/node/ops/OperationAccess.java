@@ -26,6 +26,8 @@ final class OperationAccess {
             "slots.list",
             "skips.list",
             "versions.survey",
+            "idempotency.lifetime",
+            "idempotency.setLifetime",
             "arbiter.status",
             "checkpoint",
             "digest",

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 
 /** What a node tells and does about the versions of a shard's log. Blocking. */
 public final class VersionOperations {
@@ -140,6 +141,24 @@ public final class VersionOperations {
             throw new AdminException(moved ? "NOT_LEADER" : "REFUSED", rejected.message());
         }
         throw new AdminException("INDETERMINATE", "it is not known whether " + what + ": " + outcome);
+    }
+
+    /**
+     * Waits until a majority has confirmed this leader, and it has applied all that was committed before the call.
+     *
+     * @throws AdminException {@code NOT_LEADER} otherwise
+     */
+    static void confirmLeads(ManagedShard shard, Duration timeout) {
+        checkLeads(shard);
+        try {
+            shard.shipping().fencing().catchUp(timeout).join();
+        } catch (CompletionException e) {
+            throw new AdminException(
+                    AdminError.NOT_LEADER,
+                    "no majority confirms the leader of shard "
+                            + shard.descriptor().shard(),
+                    e);
+        }
     }
 
     /** @throws AdminException {@code NOT_LEADER} if it does not */

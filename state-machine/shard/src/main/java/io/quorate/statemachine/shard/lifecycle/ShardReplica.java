@@ -41,6 +41,7 @@ import io.quorate.statemachine.store.hosted.SlotStatus;
 import io.quorate.statemachine.store.hosted.VersionSurvey;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.apply.IdempotencyLifetime;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.LogProgress;
 import io.quorate.wal.log.AppendOutcome;
@@ -310,6 +311,17 @@ final class ShardReplica implements ManagedShard, GroupEvents {
     public CompletableFuture<AppendOutcome> changeObject(StripeCommand command, Duration timeout) {
         LogRecord record = LogRecord.sessionless(EntryKind.STRIPE, command.encode());
         return system.append(record, VersionSupport.STRIPES, "striped objects", timeout);
+    }
+
+    @Override
+    public Duration idempotencyLifetime() {
+        return Duration.ofMillis(state.facts().idempotencyLifetimeMillis());
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> setIdempotencyLifetime(IdempotencyLifetime lifetime, Duration timeout) {
+        return system.append(
+                lifetime.record(), VersionSupport.SAFE_DEFAULTS, "other lifetimes of idempotency keys", timeout);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorate.statemachine.shard.write;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.store.replica.StoredMigration;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.apply.IdempotencyLifetime;
 import io.quorate.wal.engine.Work;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogRecord;
@@ -25,7 +26,9 @@ record ReserveUse(ShardContext shard) {
             case STRIPE -> !addsFile(StripeCommand.decode(record.payload()));
             case SESSION_OPEN, SESSION_TOUCH, SESSION_CLOSE ->
                 shard.node().disk().takesDeletions();
-            case KEYS -> shard.node().disk().takesDeletions() && !StoredMigration.isStep(record);
+            case KEYS ->
+                IdempotencyLifetime.isChange(record)
+                        || shard.node().disk().takesDeletions() && !StoredMigration.isStep(record);
             case USER -> shard.node().disk().takesDeletions() && freesSpace(record.payload());
             default -> false;
         };

@@ -14,6 +14,7 @@ import io.quorate.statemachine.store.replica.KvOwnership;
 import io.quorate.statemachine.store.replica.StoredMigration;
 import io.quorate.statemachine.store.replica.StoredWallClock;
 import io.quorate.statemachine.store.replica.outcome.OutcomeCheck;
+import io.quorate.wal.apply.IdempotencyLifetime;
 import io.quorate.wal.apply.ResultErasure;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.GroupClosedException;
@@ -108,6 +109,8 @@ public final class ShardAppends {
         shard.metrics().gauge("batcher.queued.bytes", batcher::queuedBytes);
         shard.metrics().gauge("batcher.in_flight", batcher::inFlight);
         shard.metrics().gauge("idempotency.bytes", () -> shard.state().facts().idempotencyBytes());
+        shard.metrics()
+                .gauge("idempotency.lifetime.seconds", () -> shard.state().facts().idempotencyLifetimeMillis() / 1000);
         shard.metrics().failures().watchTimes(this::times);
     }
 
@@ -463,7 +466,10 @@ public final class ShardAppends {
      */
     private boolean isBarrier(PendingAppend append) {
         LogRecord record = append.record();
-        return record.kind() == EntryKind.KEYS && !StoredMigration.isStep(record) && !ResultErasure.isStep(record)
+        return record.kind() == EntryKind.KEYS
+                        && !StoredMigration.isStep(record)
+                        && !ResultErasure.isStep(record)
+                        && !IdempotencyLifetime.isChange(record)
                 ? KeysCommand.decode(record.payload()).rule().isPresent()
                 : record.kind() == EntryKind.VERSIONS || append.isOrdered() && isForeign(record);
     }

@@ -5,6 +5,7 @@ import io.quorate.statemachine.store.replica.LogBeginning;
 import io.quorate.statemachine.store.replica.ReplicaStateMachine;
 import io.quorate.statemachine.store.replica.StoredTimers;
 import io.quorate.statemachine.store.replica.StoredVersionSteps;
+import io.quorate.wal.apply.IdempotencyLifetime;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.FollowedLog.Standing;
@@ -44,6 +45,7 @@ public record StateFacts(
         Followed followed,
         StoredTimers.Summary timers,
         long idempotencyBytes,
+        long idempotencyLifetimeMillis,
         boolean hasDroppedIdempotencyKeys,
         OptionalLong oldestKeyMillisIfFull,
         OptionalLong wallClockOffsetMillis,
@@ -75,6 +77,7 @@ public record StateFacts(
                 Followed.of(replica),
                 replica.timers(),
                 replica.idempotencyBytes(),
+                replica.idempotencyLifetimeMillis(),
                 replica.hasDroppedIdempotencyKeys(),
                 replica.oldestKeyMillisIfFull(),
                 replica.wallClockOffsetMillis(),
@@ -104,6 +107,7 @@ public record StateFacts(
                 new Followed(Lsn.ZERO, 0),
                 StoredTimers.Summary.NONE,
                 0,
+                IdempotencyLifetime.DEFAULT.toMillis(),
                 false,
                 OptionalLong.empty(),
                 OptionalLong.empty(),

@@ -3,6 +3,7 @@ package io.quorate.statemachine.store.hosted;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.store.StateDigest;
+import io.quorate.wal.apply.IdempotencyLifetime;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Ordering;
 import io.quorate.wal.stripe.StripeCommand;
@@ -18,6 +19,16 @@ public interface ManagedShard extends HostedShard {
 
     /** Returns what removes deleted rows from the files of a replica that has a total order. */
     default ReplicaPurge purge() {
+        throw new UnsupportedOperationException("shard " + descriptor().shard() + " has no total order");
+    }
+
+    /** Returns how long a replica that has a total order keeps idempotency keys. */
+    default Duration idempotencyLifetime() {
+        throw new UnsupportedOperationException("shard " + descriptor().shard() + " has no total order");
+    }
+
+    /** Appends a new lifetime of idempotency keys, on the leader. It is rejected below feature level 14. */
+    default CompletableFuture<AppendOutcome> setIdempotencyLifetime(IdempotencyLifetime lifetime, Duration timeout) {
         throw new UnsupportedOperationException("shard " + descriptor().shard() + " has no total order");
     }
 

@@ -165,6 +165,7 @@ public final class ReplicaStateMachine {
         wallClock = new StoredWallClock(store, system);
         answers = new StoredAnswers(store, system);
         sequencer.eraseAnswersWith(answers::erase);
+        sequencer.setKeyLifetimeWith(answers::setLifetime);
         sequencer.checkKeysWith(record -> answers.admit(record, sequencer.clusterTimeMillis()));
         keys = new StoredOwnedKeys(store, system, application);
         migration = new StoredMigration(store, system, application);
@@ -288,6 +289,10 @@ public final class ReplicaStateMachine {
     /** Returns what the idempotency keys and their results count towards their limit. */
     public long idempotencyBytes() {
         return answers.bytes();
+    }
+
+    public long idempotencyLifetimeMillis() {
+        return answers.lifetimeMillis();
     }
 
     /** Returns the cluster time of the oldest idempotency key, if the keys nearly fill their room. */
