@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.apply.IdempotencyLifetime;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Rejected;
@@ -73,6 +74,29 @@ class DiskReserveTest {
             }
 
             assertThat(leader.slots()).isEmpty();
+        }
+    }
+
+    @Test
+    void aFullDiskTakesAShorterLifetimeOfIdempotencyKeys() {
+        AtomicLong reserve = new AtomicLong();
+        try (InProcessCluster cluster = new InProcessCluster(
+                directory, List.of(Ledger::new), config -> config.withDiskReserve(reserve.get()))) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            cluster.leader(shard)
+                    .raiseVersions(new LogVersions(VersionSupport.SAFE_DEFAULTS, 1), PATIENCE)
+                    .join();
+            cluster.leader(shard).checkpoint(PATIENCE).join();
+            cluster.stop("n1");
+            reserve.set(Long.MAX_VALUE / 2);
+            cluster.start("n1");
+            ManagedShard leader = cluster.leader(shard);
+            IdempotencyLifetime hour = new IdempotencyLifetime(Duration.ofHours(1));
+
+            assertThat(append(leader, "refused")).isInstanceOf(Rejected.class);
+            assertThat(leader.setIdempotencyLifetime(hour, PATIENCE).join()).isInstanceOf(Committed.class);
+
+            Awaitility.await().atMost(PATIENCE).until(leader::idempotencyLifetime, hour.value()::equals);
         }
     }
 

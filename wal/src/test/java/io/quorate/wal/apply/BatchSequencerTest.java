@@ -15,10 +15,14 @@ import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriterId;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -62,6 +66,21 @@ class BatchSequencerTest {
         assertThat(outcome)
                 .isInstanceOfSatisfying(
                         Rejected.class, r -> assertThat(r.reason()).isEqualTo(reason));
+    }
+
+    @Test
+    void takesALifetimeOfIdempotencyKeysInItsStoredFormFromLevel14() {
+        List<Long> lifetimes = new ArrayList<>();
+        sequencer.setKeyLifetimeWith(lifetimes::add);
+        LogRecord minute = new IdempotencyLifetime(Duration.ofMinutes(1)).record();
+        assertThat(HexFormat.of().formatHex(minute.payload().toArray())).isEqualTo("fd01000000000000ea60");
+
+        assertThat(((Committed) apply(0, minute).getFirst()).result().refused()).isTrue();
+        assertThat(lifetimes).isEmpty();
+
+        apply(0, LogRecord.sessionless(EntryKind.VERSIONS, new LogVersions(VersionSupport.SAFE_DEFAULTS, 1).encode()));
+        assertThat(apply(0, minute)).containsExactly(ok(3));
+        assertThat(lifetimes).containsExactly(60_000L);
     }
 
     @Test
