@@ -20,6 +20,8 @@ final class SortedKeys implements AutoCloseable {
     /** A run holds any key that fits into the row cache, and its offsets fit into 16 bits. */
     private static final int RUN_BYTES = 63 << 10;
 
+    private static final long INDEX_MASK = 0xffff;
+
     /** The keys follow each other from the start of the buffer, and the offsets of their ends lie backwards from its end. */
     private static final class Run implements Comparable<Run> {
         private final NativeBuffer memory;
@@ -27,6 +29,7 @@ final class SortedKeys implements AutoCloseable {
         private int count;
         private int taken;
         private Bytes head = Bytes.EMPTY;
+        private long headRank;
 
         Run(int sizeBytes) {
             this.memory = new NativeBuffer(sizeBytes);
@@ -43,7 +46,7 @@ final class SortedKeys implements AutoCloseable {
 
         void add(Bytes key) {
             int start = startOf(count);
-            bytes.put(start, key.buffer(), 0, key.length());
+            bytes.put(start, key.toArray());
             count++;
             bytes.putChar(bytes.capacity() - count * Character.BYTES, (char) (start + key.length()));
         }
@@ -60,14 +63,32 @@ final class SortedKeys implements AutoCloseable {
             return keys;
         }
 
-        void sort() {
-            Bytes[] keys = keys();
-            Arrays.sort(keys);
+        /** Sorts numbers that have a key's rank above its index, and compares whole keys only where those are equal. */
+        void sort(int sharedBytes) {
+            Bytes[] unsorted = keys();
+            long[] order = new long[count];
+            Arrays.setAll(order, i -> rankOf(unsorted[i], sharedBytes) & ~INDEX_MASK | i);
+            Arrays.sort(order);
+            Bytes[] keys = new Bytes[count];
+            int tie = 0;
+            for (int i = 0; i < keys.length; i++) {
+                keys[i] = unsorted[(int) (order[i] & INDEX_MASK)];
+                if (i + 1 == keys.length || (order[i] | INDEX_MASK) != (order[i + 1] | INDEX_MASK)) {
+                    if (tie < i) {
+                        Arrays.sort(keys, tie, i + 1);
+                    }
+                    tie = i + 1;
+                }
+            }
             count = 0;
             for (Bytes key : keys) {
                 add(key);
             }
-            head = keys[0];
+        }
+
+        void readHead(int sharedBytes) {
+            head = key(taken);
+            headRank = rankOf(head, sharedBytes);
         }
 
         /** Returns the index of the first key that is not taken and not less than this one. The run must be sorted. */
@@ -87,7 +108,7 @@ final class SortedKeys implements AutoCloseable {
 
         @Override
         public int compareTo(Run other) {
-            return head.compareTo(other.head);
+            return headRank == other.headRank ? head.compareTo(other.head) : Long.compare(headRank, other.headRank);
         }
     }
 
@@ -97,7 +118,25 @@ final class SortedKeys implements AutoCloseable {
     private Optional<Run> open = Optional.empty();
     private long sizeBytes;
 
+    /** All keys begin with this. */
+    private Bytes shared = Bytes.EMPTY;
+
+    /** Returns the eight bytes after the shared ones as a number. Keys with different ranks are in the order of those. */
+    private static long rankOf(Bytes key, int sharedBytes) {
+        long bits = 0;
+        for (int at = sharedBytes; at < sharedBytes + Long.BYTES; at++) {
+            bits = bits << Byte.SIZE | (at < key.length() ? key.at(at) & 0xff : 0);
+        }
+        return bits ^ Long.MIN_VALUE;
+    }
+
     void add(Bytes key) {
+        if (isEmpty()) {
+            shared = Bytes.wrap(key.toArray());
+        } else if (!key.startsWith(shared)) {
+            shared = shared.slice(0, Arrays.mismatch(shared.toArray(), key.toArray()));
+            sorted.forEach(run -> run.readHead(shared.length())); // This leaves their order as it is.
+        }
         while (open.isEmpty() || !open.get().fits(key)) {
             makeRoom();
         }
@@ -121,7 +160,8 @@ final class SortedKeys implements AutoCloseable {
 
     private void endRun() {
         open.ifPresent(run -> {
-            run.sort();
+            run.sort(shared.length());
+            run.readHead(shared.length());
             sorted.add(run);
         });
         open = Optional.empty();
@@ -140,7 +180,7 @@ final class SortedKeys implements AutoCloseable {
             Run least = sorted.remove();
             keys.add(least.head);
             if (++least.taken < least.count) {
-                least.head = least.key(least.taken);
+                least.readHead(shared.length());
                 sorted.add(least);
             } else {
                 free(least);
