@@ -61,6 +61,9 @@ public sealed class Reads permits Writes {
     public <K extends Record, R extends Record> Optional<R> get(Table<K, R> table, K key) {
         StoredTable<R> stored = layout.table(table);
         Bytes storeKey = stored.storeKey(key);
+        if (!checksOwnership()) {
+            return view.get(storeKey).map(stored::decode);
+        }
         Bytes routingKey = RoutingKeys.of(storeKey, table.prefix.length());
         checkOwns(routingKey);
         // A query on all shards may ask for any key, and finds only the rows of this shard.
@@ -75,6 +78,11 @@ public sealed class Reads permits Writes {
                     Refusal.WRONG_SHARD,
                     "the key " + CodecException.quote(routingKey.utf8()) + " belongs to another shard");
         }
+    }
+
+    /** Returns false if a row's routing key can neither be refused nor be of interest to a test. */
+    boolean checksOwnership() {
+        return true;
     }
 
     private void noteRow(Range<?> range, Bytes key) {

@@ -99,6 +99,11 @@ final class WatchedTransaction implements StateTransaction, Timers {
     }
 
     @Override
+    public boolean ownsEveryKey() {
+        return store.ownsEveryKey();
+    }
+
+    @Override
     public boolean ownsAll(Bytes from, Optional<Bytes> to) {
         return call(() -> store.ownsAll(from, to));
     }

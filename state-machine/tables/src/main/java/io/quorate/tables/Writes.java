@@ -45,6 +45,7 @@ public final class Writes extends Reads {
     private final StateTransaction transaction;
     private final EmitTimes emitTimes;
     private final CommandContext context;
+    private final boolean checksOwnership;
     final Sending sending;
     private long eventRevision;
     private int events;
@@ -58,6 +59,7 @@ public final class Writes extends Reads {
             EmitTimes emitTimes,
             CursorSeal seal) {
         super(layout, transaction, false, Optional.of(keys), context.caller(), seal);
+        this.checksOwnership = keys != KeyUse.IGNORED || !transaction.ownsEveryKey();
         this.context = context;
         this.entry = context.entry;
         this.emitTimes = emitTimes;
@@ -89,7 +91,7 @@ public final class Writes extends Reads {
         StoredTable<R> stored = writable(table);
         Bytes value = stored.encode(row);
         Bytes key = table.fields.keyOf(table.prefix, row);
-        ownedRoutingKey(key, table.prefix);
+        checkOwnsRow(key, table.prefix);
         if (!replaces && transaction.get(key).isPresent()) {
             throw Refusal.of(Refusal.DUPLICATE_KEY, stored + " already has a row with this key");
         }
@@ -107,7 +109,7 @@ public final class Writes extends Reads {
     public <K extends Record> boolean delete(Table<K, ?> table, K key) {
         StoredTable<?> stored = writable(table);
         Bytes storeKey = stored.storeKey(key);
-        ownedRoutingKey(storeKey, table.prefix);
+        checkOwnsRow(storeKey, table.prefix);
         Optional<Bytes> value = transaction.get(storeKey);
         value.ifPresent(present -> context.erasures.deleted(stored, storeKey, present));
         value.ifPresent(present -> stored.delete(transaction, storeKey, present));
@@ -264,6 +266,17 @@ public final class Writes extends Reads {
         transaction.timers().repeatIfRefused(context.entry.timestampMillis() + UNREADY_DELAY_MILLIS);
         context.notePassing(refusal);
         return refusal;
+    }
+
+    @Override
+    boolean checksOwnership() {
+        return checksOwnership;
+    }
+
+    private void checkOwnsRow(Bytes key, Bytes prefix) {
+        if (checksOwnership) {
+            ownedRoutingKey(key, prefix);
+        }
     }
 
     private Bytes ownedRoutingKey(Bytes key, Bytes prefix) {

@@ -183,7 +183,11 @@ public final class Bytes implements Comparable<Bytes> {
     @Override
     public int hashCode() {
         int hash = 1;
-        for (int i = offset; i < offset + length; i++) {
+        int i = offset;
+        for (; i + 4 <= offset + length; i += 4) { // The same sum as below, with a quarter of the dependent multiplications.
+            hash = 923_521 * hash + 29_791 * array[i] + 961 * array[i + 1] + 31 * array[i + 2] + array[i + 3];
+        }
+        for (; i < offset + length; i++) {
             hash = 31 * hash + array[i];
         }
         return hash;

@@ -55,4 +55,10 @@ public interface StateTransaction extends StateView, ApplyContext {
     default void undoChanges() {
         throw new UnsupportedOperationException(getClass().getName() + " cannot undo a part of an entry");
     }
+
+    /** Returns true if the shard is known to {@linkplain #owns own} every key, so that no routing key needs to be derived. */
+    @Internal
+    default boolean ownsEveryKey() {
+        return false;
+    }
 }

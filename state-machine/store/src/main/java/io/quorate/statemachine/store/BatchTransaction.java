@@ -1,5 +1,6 @@
 package io.quorate.statemachine.store;
 
+import java.util.function.BooleanSupplier;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.app.Timers;
@@ -45,6 +46,7 @@ public final class BatchTransaction implements StateTransaction {
     private Runnable keepTimers = () -> {};
     private Runnable undoTimers = () -> {};
     private Predicate<Bytes> ownership = StateTransaction.super::owns;
+    private BooleanSupplier fullOwnership = StateTransaction.super::ownsEveryKey;
     private Runnable forgetKey = StateTransaction.super::forgetKeyIfRefused;
     private Consumer<RuntimeException> failures = StateTransaction.super::reportFailure;
 
@@ -155,6 +157,16 @@ public final class BatchTransaction implements StateTransaction {
     @Override
     public boolean owns(Bytes routingKey) {
         return ownership.test(routingKey);
+    }
+
+    /** Sets what {@link #ownsEveryKey} returns. */
+    public void useFullOwnership(BooleanSupplier ofShard) {
+        fullOwnership = ofShard;
+    }
+
+    @Override
+    public boolean ownsEveryKey() {
+        return fullOwnership.getAsBoolean();
     }
 
     /** Sets what {@link #ownsAll} returns. */

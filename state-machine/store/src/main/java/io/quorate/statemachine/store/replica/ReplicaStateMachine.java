@@ -186,6 +186,7 @@ public final class ReplicaStateMachine {
         timers.begin(batch);
         answers.begin(batch);
         transaction.useOwnership(key -> keys.owned().owns(key));
+        transaction.useFullOwnership(() -> keys.owned().isAll());
         transaction.useRangeOwnership((from, to) -> keys.owned().ownsAll(from, to));
         transaction.useFeatureLevel(() -> system.versions().current().featureLevel());
         transaction.useTimers(timers);
