@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each case lets the row cache miss one kind of change, and expects the test of that kind to read a wrong row. */
+/** Each case breaks one rule of the row cache or of its write-back, and expects the test of that rule to fail. */
 @Tag("chaos")
 class PlantedRowCacheBugsTest {
     private static final String MODULE = "state-machine/store";
@@ -21,46 +21,90 @@ class PlantedRowCacheBugsTest {
 
     @ParameterizedTest(name = "{3}: {1}")
     @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
-            RowStripe # return; } remove(slot); # return; } return; # writesAndSmallRefusals
-            RowStripe # stamp >>> 1 <= newest # true # writesAndSmallRefusals
-            PointReads # latestSequence + 1 # latestSequence # writesAndSmallRefusals
+            RowStripe # if (value.isEmpty()) { replace(slot, write.sequence()); # if (value.isEmpty()) { # writesAndSmallRefusals
+            RowStripe # row.from() <= sequence && isValid # isValid # writesAndSmallRefusals
+            RowWrites # long next = latestSequence + 1 # long next = latestSequence # writesAndSmallRefusals
             RowStripe # isCurrent.test(sequence) # true # writesAndSmallRefusals
             StagedParts # store.writePart(ranges, part, encoded) # store.writePart(ranges, new StateBatch(), encoded) # spills
             StagedParts # writePart(DeletedRanges.NONE, restored, # writePart(DeletedRanges.NONE, new StateBatch(), # refusedSpills
             StagedParts # writePart(DeletedRanges.NONE, restored, # writePart(DeletedRanges.NONE, new StateBatch(), # failedSpills
-            PointReads # if (!ranges.all().isEmpty()) # if (false) # deletedRanges
-            PointReads # change(cache.get(), changes, next); # if (changes.size() < 100 || changes.values().stream() \
-            .anyMatch(Optional::isPresent)) change(cache.get(), changes, next); # trims
-            PointReads # cache.map(RowCache::newOwner).orElse(0L) # db.getName().hashCode() # installedCheckpoints
-            PointReads # cache.map(RowCache::newOwner).orElse(0L) # db.getName().hashCode() # restores
-            PointReads # cache.map(RowCache::newOwner).orElse(0L) # db.getName().hashCode() # sleepingStores
-            PointReads # cache.map(RowCache::newOwner).orElse(0L) # db.getName().hashCode() # reusedNames
+            RowWrites # if (!ranges.isEmpty()) # if (false) # deletedRanges
+            RowWrites # if (cache.isEmpty() || !readByKey) # if (cache.isEmpty() || !readByKey || changes.size() >= 100 \
+            && changes.values().stream().noneMatch(Optional::isPresent)) # trims
+            RowCache # owners.incrementAndGet() # Math.min(2, owners.incrementAndGet()) # installedCheckpoints
+            RowCache # owners.incrementAndGet() # Math.min(2, owners.incrementAndGet()) # restores
+            RowCache # owners.incrementAndGet() # Math.min(2, owners.incrementAndGet()) # sleepingStores
+            RowCache # owners.incrementAndGet() # Math.min(2, owners.incrementAndGet()) # reusedNames
             """)
-    void theModelCatchesTheBug(String type, String before, String after, String method)
+    void theModelCatchesAnOutdatedRow(String type, String before, String after, String method)
             throws IOException, InterruptedException {
-        assertThat(failureOf("RowCacheModelTest", method, type, before, after)).contains(" reads key-");
+        assertThat(failureOf("RowCacheModelTest", method, type, before, after)).contains(" reads ");
     }
 
-    @ParameterizedTest(name = "{3}")
+    @ParameterizedTest(name = "{3}: {1}")
     @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
-            PointReads # return !writing && # return # aReaderThatIsOvertakenByAWriteDoesNotCacheItsRow
-            PointReads # > MAX_RANGES) { takeNewOwner(); # > MAX_RANGES) { # aDeletedRangeHidesOnlyItsOwnRowsHoweverManyRangesFollow
-            StoreDatabase # points.afterFailedWrite(); # points.afterWrite(points.latestSequence()); # theRowsOfAFailedWriteAreNeverRead
+            RowStripe # || isNeeded(old, write.owner(), write.sequence()) # || false # viewsThatStayOpen
+            RowStripe # if (!rows.isPinned(row)) # if (true) # viewsThatStayOpen
+            RowStripe # if (!rows.isPinned(rowIn(slot))) # if (true) # viewsThatStayOpen
+            RowStripe # owner.hasViewIn(row.from(), sequence) ? # false ? # viewsThatStayOpen
+            RowSegments # boolean pinned = isPinned(row); # boolean pinned = row.until() == CachedRow.DIRTY; # viewsThatStayOpen
+            RowSegments # if (!isPinned(row)) # if (row.until() != CachedRow.DIRTY) # viewsThatStayOpen
+            RowWrites # deferredUntil = sequence; # deferredUntil = 0; # viewsThatStayOpen
+            RocksDbView # database.points().deferred(key, sequence).orElse(stored) # stored # viewsThatStayOpen
+            RocksDbView # checked(visitor, cursor.sequence()) # checked(visitor, database.rows().latestSequence()) # viewsThatStayOpen
+            PointReads # keyspace == Keyspace.USER ? deferred(key, sequence) # false ? deferred(key, sequence) # viewsThatStayOpen
+            DirtyRows # : ranges.all() # : DeletedRanges.NONE.all() # rangesOverDirtyRows
+            RowStripe # && isValid(old, owner, key) && # && # rangesOverDirtyRows
+            RowOwner # hideBefore(sequence); # deletions = new Deletions(floor(), List.of()); # rangesOverDirtyRows
+            RocksDbStateStore # writeBack.suspend(); database.flush(true); # database.flush(true); # sleepingStores
+            RocksDbStateStore # writeDirtyRows(); pace.update(this); # pace.update(this); # installedCheckpoints
             """)
-    void aTestOfOneRaceCatchesTheBug(String type, String before, String after, String method)
+    void theModelCatchesALostDeferredRow(String type, String before, String after, String method)
             throws IOException, InterruptedException {
-        assertThat(failureOf("PointReadsTest", method, type, before, after)).contains("Assertion");
+        assertThat(failureOf("RowCacheModelTest", method, type, before, after)).contains(" reads ");
     }
 
-    @ParameterizedTest(name = "{1}")
+    @ParameterizedTest(name = "{3}: {1}")
     @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
-            StoreDatabase # answers.afterWrite(changes.changes(Keyspace.SYSTEM)); # ;
-            AnswerFilter # unscanned = rest; # unscanned = Optional.empty();
+            RowWrites # if (dirtyBytes() > 0) { snapshots.lock(); } # ; # aSnapshotDuringAWriteNeverMissesADirtyRow
+            CommittedReads # rows.isReliable(sequence) # true # aReadWithoutASnapshotDuringAWriteNeverMissesADirtyRow
+            ParallelReads # database.rows().isReliable(sequence) # true # aReadWithoutASnapshotDuringAWriteNeverMissesADirtyRow
+            RowWrites # snapshots.lock(); try { latestSequence = sequence; # dirty.orElseThrow().written(rows, sequence); \
+            snapshots.lock(); try { latestSequence = sequence; # aSnapshotThatAWriteBackOvertakesKeepsItsDirtyRows
+            WriteBack # return RowWrites.WRITE_THROUGH; # ; # aCheckpointHasTheRowsThatAreWrittenWhileItWaits
+            RowWrites # rescue(write); # ; # aFailedWriteLeavesTheDirtyRowsToTheReaders
+            RowWrites # new Rescued(changedSequence, # new Rescued(0, # aFailedWriteLeavesOlderSnapshotsAsTheyWere
+            RowWrites # && rescued.isEmpty() # && true # aReadThatAFailedWriteHasOvertakenIsRepeated
+            RowWrites # refuse(new RocksDBException("an earlier write has failed")); # ; # theFirstDeferredRowsOfAFailedWriteAreNeverRead
+            StoreDatabase # rows.refuse(new RocksDBException("changed rows could not be written")); # ; \
+            # aFailedWriteBackLeavesTheRowsToTheReadersAndMakesNoCheckpoint
+            RowOwner # Math.max(next, floor()) # next # aLaterRangeDoesNotUncoverTheRowsOfAFailedWrite
+            RowStripe # if (isLatest(rowIn(slot), owner, key)) # if (false) # anOfferedRowDoesNotReplaceADirtyOne
+            ParallelReads # if (found[i] != null) { # if (found[i] == null) { database.points().offer(missed.get(i), Bytes.EMPTY, sequence); } \
+            else { # aKeyThatAFetchHasLeftOutIsStillFound
+            DirtyBudget # Math.min(maxRowBytes, spareDiskBytes / FREE_DISK_PER_BYTE) # maxRowBytes # aDiskWithoutSpareRoomDefersNothing
             """)
-    void aFilterThatMissesAnIdempotencyKeyIsCaught(String type, String before, String after)
+    void aTestOfOneMomentCatchesTheBug(String type, String before, String after, String method)
             throws IOException, InterruptedException {
-        String method = "noStoredKeyIsMissedWhileTheFilterIsBuiltGrowsAndIsBuiltAgain";
-        assertThat(failureOf("AnswerFilterTest", method, type, before, after)).contains("Assertion");
+        assertThat(failureOf("DeferredRowsTest", method, type, before, after)).contains("Assertion");
+    }
+
+    @ParameterizedTest(name = "{4}: {1}")
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
+            RowWrites # return !writing && # return # PointReadsTest # aReaderThatIsOvertakenByAWriteDoesNotCacheItsRow
+            RowOwner # hideBefore(sequence); # ; # PointReadsTest # aDeletedRangeHidesOnlyItsOwnRowsHoweverManyRangesFollow
+            RowWrites # owner.hideBefore(write.sequence() + 1); # ; # PointReadsTest # theRowsOfAFailedWriteAreNeverRead
+            RowSegments # boolean pinned = isPinned(row); # boolean pinned = false; # RowCacheTest # dirtyRowsOutlastAnyFlood
+            RowSegments # if (!isPinned(row)) # if (true) # RowCacheTest # dirtyRowsOutlastAnyFlood
+            RowStripe # replace(slot, rowIn(slot).until()); # replace(slot, sequence); # RowCacheTest \
+            # anOfferedRowDoesNotUnpinTheVersionThatASnapshotNeeds
+            RocksDbStateStore # writeDirtyRows(); checkNotFailed(); # checkNotFailed(); # HotKeysTest \
+            # aPurgeLeavesNoOverwrittenValueAndNoDeletedKeyInAnyFile
+            RocksDbStateStore # hotKeys.get().erase(); # ; # HotKeysTest # aPurgeLeavesNoOverwrittenValueAndNoDeletedKeyInAnyFile
+            """)
+    void aTestOfOneRuleCatchesTheBug(String type, String before, String after, String test, String method)
+            throws IOException, InterruptedException {
+        assertThat(failureOf(test, method, type, before, after)).contains("Assertion");
     }
 
     private String failureOf(String test, String method, String type, String before, String after)

@@ -348,5 +348,7 @@ class DeferredRowsTest {
         database.points().offer(KEY, STORED, database.rows().latestSequence());
 
         assertReads(store, ROWS, DIRTY);
+        write(store, batchOf(ROWS, NEWER));
+        assertReads(store, ROWS, NEWER);
     }
 }

@@ -112,10 +112,11 @@ final class RowCacheModel implements AutoCloseable {
         apply(this::changeFew, ApplyResult.refusal("no"));
     }
 
-    /** Reads and then changes a run of rows, so that most of them can be deferred. */
+    /** Reads and then changes the hot rows and a run of others, so that most of them can be deferred. */
     void overwrite() {
         apply(
                 (state, after) -> {
+                    HOT.forEach(key -> change(key, 20, state, after));
                     int first = random.nextInt(KEYS - 80);
                     for (int i = first; i < first + 80; i++) {
                         change(States.key(i), 20, state, after);
@@ -164,14 +165,21 @@ final class RowCacheModel implements AutoCloseable {
     /** Deletes short ranges that begin at hot rows. Each has a large row, so that it becomes a range tombstone. */
     void deleteShortRanges() {
         List<Integer> starts = random.ints(0, HOT.size()).distinct().limit(12).map(i -> 50 * i).boxed().toList();
-        Bytes ballast = Bytes.wrap(new byte[70_000]);
+        Bytes ballast = Bytes.wrap(new byte[270_000]);
         apply(
                 (state, after) -> {
                     starts.forEach(start -> after.put(States.key(start + 1), ballast));
                     starts.forEach(start -> state.put(States.key(start + 1), ballast));
-                    HOT.forEach(key -> change(key, 20, state, after));
                 },
                 ApplyResult.OK);
+        deleteShortRanges(starts.subList(0, 1));
+        deleteShortRanges(starts.subList(1, starts.size()));
+    }
+
+    /** One range goes to the store with the entry's last write, and many go in parts. */
+    private void deleteShortRanges(List<Integer> starts) {
+        apply(
+                (state, after) -> HOT.forEach(key -> change(key, 20, state, after)), ApplyResult.OK);
         apply(
                 (state, after) -> {
                     for (int start : starts) {
@@ -326,7 +334,7 @@ final class RowCacheModel implements AutoCloseable {
 
     private void maybeWriteBack() {
         if (dirtyBytes() > 0 && moments.nextInt(5) == 0) {
-            CachedStores.writeBack(opened, 1 + moments.nextInt(20));
+            CachedStores.writeBack(opened, moments.nextInt(4) == 0 ? KEYS : 1 + moments.nextInt(20));
         }
     }
 
