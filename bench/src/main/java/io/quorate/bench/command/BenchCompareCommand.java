@@ -71,7 +71,7 @@ final class BenchCompareCommand implements Callable<Integer> {
             List.of(ComparedSystem.RAFT, ComparedSystem.PAXOS, ComparedSystem.SOFAJRAFT, ComparedSystem.ETCD);
 
     private static final List<String> LEDGER_OPTIONS =
-            List.of("--warmup", "--lead-in", "--distributions", "--until-compacted", "--node-setting");
+            List.of("--warmup", "--lead-in", "--distributions", "--until-compacted", "--node-setting", "--tables");
     private static final List<String> PHASE_OPTIONS = List.of(
             "--state-machines",
             "--phases",
@@ -286,6 +286,11 @@ final class BenchCompareCommand implements Callable<Integer> {
     private Duration untilCompacted;
 
     @Option(
+            names = "--tables",
+            description = "With --ledger, Quorate runs it on typed tables. Without --node-setting, JSON and one caller follow.")
+    private boolean tables;
+
+    @Option(
             names = "--node-setting",
             paramLabel = "KEY=VALUE",
             description =
@@ -370,7 +375,7 @@ final class BenchCompareCommand implements Callable<Integer> {
                 untilCompacted.toMillis(),
                 nodeSettings,
                 NodeSettings.memoryBytes(nodeSettings, nodes.arguments()),
-                /* tables= */ false);
+                tables);
         LedgerComparison comparison = new LedgerComparison(
                 plan, chosen, system -> nodes.launch(system + "-ledger").processes(), output::progress);
         LedgerResult result =
