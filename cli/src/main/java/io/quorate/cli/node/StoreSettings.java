@@ -82,10 +82,10 @@ public record StoreSettings(
                         "'" + text + "' is not a number within " + MIN_THREADS + " and " + MAX_THREADS));
     }
 
-    /** Returns the budget on this machine. Four sevenths of an explicit size go to writes. */
+    /** Returns the budget on this machine. Overwritten rows stay in the row cache, so a large explicit size goes mostly to that. */
     RocksDbMemory budget(Preset preset) {
         RocksDbMemory machine = RocksDbMemory.forDaemon();
-        long writes = memoryBytes.map(bytes -> bytes / 7 * 4).orElse(machine.writeBuffersBytes());
+        long writes = memoryBytes.map(bytes -> Math.max(bytes / 4, Math.min(bytes / 7 * 4, machine.writeBuffersBytes()))).orElse(machine.writeBuffersBytes());
         return new RocksDbMemory(
                 memoryBytes.orElse(machine.totalBytes()),
                 writes,

@@ -76,6 +76,10 @@ final class StoreMetrics {
                         "Reads of a key that the row cache left to RocksDB.",
                         rocksDb.map(RocksDbStateStoreFactory::rowCacheMisses).orElse(0L)),
                 new GaugeMetricFamily(
+                        "quorate_store_dirty_bytes",
+                        "Overwritten rows that the row cache has yet to write to RocksDB.",
+                        rocksDb.map(RocksDbStateStoreFactory::dirtyBytes).orElse(0L)),
+                new GaugeMetricFamily(
                         "quorate_store_memory_bytes",
                         "Memory in use for the caches and the write buffers.",
                         rocksDb.map(RocksDbStateStoreFactory::usedBytes).orElse(0L)));

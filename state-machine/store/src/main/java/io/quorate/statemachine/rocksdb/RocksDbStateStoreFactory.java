@@ -313,6 +313,11 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
         return whileOpen(() -> shared.rows().map(RowCache::misses).orElse(0L));
     }
 
+    /** Returns the size of the overwritten rows that the row cache has yet to write to RocksDB. */
+    public long dirtyBytes() {
+        return whileOpen(() -> shared.rows().map(rows -> rows.dirtyBudget().rowBytes()).orElse(0L));
+    }
+
     private long whileOpen(LongSupplier figure) {
         if (!guard.tryEnter()) {
             return 0;
