@@ -96,6 +96,7 @@ class PlantedRowCacheBugsTest {
             RowWrites # owner.hideBefore(write.sequence() + 1); # ; # PointReadsTest # theRowsOfAFailedWriteAreNeverRead
             RowSegments # boolean pinned = isPinned(row); # boolean pinned = false; # RowCacheTest # dirtyRowsOutlastAnyFlood
             RowSegments # if (!isPinned(row)) # if (true) # RowCacheTest # dirtyRowsOutlastAnyFlood
+            RowSegments # if (!pinned[0]) # if (true) # RowCacheTest # theIndexTakesNoSegmentThatHasADirtyRow
             RowStripe # replace(slot, rowIn(slot).until()); # replace(slot, sequence); # RowCacheTest \
             # anOfferedRowDoesNotUnpinTheVersionThatASnapshotNeeds
             RocksDbStateStore # writeDirtyRows(); checkNotFailed(); # checkNotFailed(); # HotKeysTest \

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.wal.log.Bytes;
 import java.lang.management.BufferPoolMXBean;
@@ -113,7 +114,7 @@ class RowCacheTest {
         }
     }
 
-    /** Large rows fill the segments first, and small ones the buckets. Small rows then make the index grow into the last segments. */
+    /** Large rows fill the segments first, and small ones the buckets. */
     @Test
     void dirtyRowsOutlastAnyFlood() {
         IntStream.of(0, 20, 200).forEach(this::floodDirtyRows);
@@ -134,6 +135,23 @@ class RowCacheTest {
                     .hasSizeBetween(150, 2000)
                     .allSatisfy(key -> assertThat(cache.deferred(first, key, 2)).contains(dirty));
             assertThat(cache.usedBytes()).isLessThanOrEqualTo(64 << 10);
+        }
+    }
+
+    /** Small rows crowd the index, which would grow into the last segments. */
+    @Test
+    void theIndexTakesNoSegmentThatHasADirtyRow() {
+        Bytes dirty = States.noise(1, 900);
+        try (RowCache cache = new RowCache(256 << 10, false)) {
+            putAll(cache, first, 0, 240, States.noise(0, 900));
+            RowChanges write = new RowChanges(first, 2, Long.MAX_VALUE);
+            IntStream.range(0, 120).forEach(row -> cache.change(write, key(2 * row), Optional.of(dirty)));
+
+            assertThatCode(() -> putAll(cache, second, 0, 20_000, Bytes.EMPTY)).doesNotThrowAnyException();
+
+            assertThat(write.dirtied())
+                    .hasSizeGreaterThan(100)
+                    .allSatisfy(key -> assertThat(cache.deferred(first, key, 2)).contains(dirty));
         }
     }
 
