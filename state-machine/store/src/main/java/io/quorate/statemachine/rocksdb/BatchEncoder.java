@@ -46,6 +46,11 @@ final class BatchEncoder {
     private int end;
     private int count;
 
+    /** Returns a batch without changes, which takes no sequence number. */
+    static byte[] empty() {
+        return new byte[HEADER_BYTES];
+    }
+
     /**
      * Encodes a batch and its position.
      *

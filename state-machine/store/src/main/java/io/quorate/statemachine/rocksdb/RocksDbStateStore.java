@@ -380,7 +380,7 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
                         database.write(ranges, batch, spareBytes, counting(ranges).andThen(encode), stalls);
                 publish.run();
                 wrote(batch, written);
-                bytes = written.bytes() + writeBack.afterBatch(changedRows);
+                bytes = written.bytes() + writeBackAfter(changedRows);
             } finally {
                 writeLock.unlock();
             }
@@ -390,6 +390,16 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
             throw failure;
         } finally {
             guard.exit();
+        }
+    }
+
+    /** The batch has succeeded by now, so a failure is left to the next one. */
+    private long writeBackAfter(int changedRows) {
+        try {
+            return failure == null ? writeBack.afterBatch(changedRows) : 0;
+        } catch (RocksDBException e) {
+            failure = failed("writing to", e);
+            return 0;
         }
     }
 

@@ -266,6 +266,9 @@ final class StoreDatabase implements AutoCloseable {
             throws RocksDBException {
         rows.checkIntact();
         committed.closeSpareCursor();
+        if (rows.dirtyBytes() > 0) {
+            write(BatchEncoder.empty(), stalls); // New snapshots wait for the real write, so this one waits for a stall to end.
+        }
         boolean done = false;
         try {
             Map<Bytes, Optional<Bytes>> user = rows.beforeWrite(batch.changes(Keyspace.USER), ranges, spareDiskBytes);

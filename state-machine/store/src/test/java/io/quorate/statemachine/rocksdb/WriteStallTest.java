@@ -1,5 +1,12 @@
 package io.quorate.statemachine.rocksdb;
 
+import static org.awaitility.Awaitility.await;
+import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
+import java.time.Duration;
+import io.quorate.statemachine.store.StateSnapshot;
+import io.quorate.statemachine.store.StateBatch;
+import io.quorate.statemachine.store.Keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.store.Position;
@@ -43,6 +50,49 @@ class WriteStallTest {
                 States.put(store, 41, States.key(0), States.noise(0, 1 << 20));
                 assertThat(store.stalls().totalNanos(0)).isEqualTo(stalledNanos);
             }
+        }
+    }
+
+    @Test
+    void aSnapshotDoesNotWaitForAStalledWriteOverDirtyRows(@TempDir Path directory) throws IOException, RocksDBException {
+        try (SharedMemory shared = new SharedMemory(
+                RocksDbMemory.local(), DirectIo.OFF, false, RowCaching.ON, BatchHeap.of(HeapShares.ofJvm()))) {
+            StoreDatabase database = StoreDatabase.open(shared, directory, false);
+            try (RocksDbStateStore store =
+                    new RocksDbStateStore(shared, database, directory, Position.START, List.of(), () -> {})) {
+                store.view(Keyspace.USER).get(States.key(0));
+                database.db().pauseBackgroundWork();
+                CompletableFuture<Void> writer = new CompletableFuture<>();
+                Thread.ofPlatform().start(() -> writer.completeAsync(() -> writeBeyondTheMemtables(store), Runnable::run));
+                try {
+                    await().until(() -> database.db().getLongProperty("rocksdb.is-write-stopped") == 1);
+                    assertThat(database.rows().dirtyBytes()).isPositive();
+
+                    assertThat(CompletableFuture.supplyAsync(() -> readsItsOwnPosition(store)))
+                            .succeedsWithin(Duration.ofMinutes(1))
+                            .isEqualTo(true);
+                } finally {
+                    database.db().continueBackgroundWork();
+                    writer.join();
+                }
+            }
+        }
+    }
+
+    private static Void writeBeyondTheMemtables(RocksDbStateStore store) {
+        for (int index = 1; index <= 200; index++) {
+            StateBatch batch = new StateBatch();
+            batch.put(Keyspace.USER, States.key(0), States.key(index));
+            batch.put(Keyspace.USER, States.key(index), States.noise(index, 100_000));
+            store.write(batch, States.position(index));
+        }
+        return null;
+    }
+
+    private static boolean readsItsOwnPosition(RocksDbStateStore store) {
+        try (StateSnapshot snapshot = store.snapshot()) {
+            Bytes expected = States.key(snapshot.position().index());
+            return snapshot.view(Keyspace.USER).get(States.key(0)).equals(Optional.of(expected));
         }
     }
 
