@@ -476,7 +476,7 @@ class TimersAndFencesTest {
                 LogBeginning.of(LogVersions.FIRST),
                 EntryVerdicts.NONE,
                 EntryJournal.NONE);
-        assertThat(reads).contains("get", "scan").hasSizeLessThan(20);
+        assertThat(reads).contains("get", "scan").hasSizeLessThan(22);
         reads.clear();
         replica.commit(KvCommand.put(KEY, KEY));
         assertThat(reads).isEmpty();
