@@ -287,7 +287,8 @@ final class BenchCompareCommand implements Callable<Integer> {
 
     @Option(
             names = "--tables",
-            description = "With --ledger, Quorate runs it on typed tables. Without --node-setting, JSON and one caller follow.")
+            description =
+                    "With --ledger, Quorate runs it on typed tables. Without --node-setting, JSON and one caller follow.")
     private boolean tables;
 
     @Option(

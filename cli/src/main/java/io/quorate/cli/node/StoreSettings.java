@@ -85,7 +85,9 @@ public record StoreSettings(
     /** Returns the budget on this machine. Overwritten rows stay in the row cache, so a large explicit size goes mostly to that. */
     RocksDbMemory budget(Preset preset) {
         RocksDbMemory machine = RocksDbMemory.forDaemon();
-        long writes = memoryBytes.map(bytes -> Math.max(bytes / 4, Math.min(bytes / 7 * 4, machine.writeBuffersBytes()))).orElse(machine.writeBuffersBytes());
+        long writes = memoryBytes
+                .map(bytes -> Math.max(bytes / 4, Math.min(bytes / 7 * 4, machine.writeBuffersBytes())))
+                .orElse(machine.writeBuffersBytes());
         return new RocksDbMemory(
                 memoryBytes.orElse(machine.totalBytes()),
                 writes,

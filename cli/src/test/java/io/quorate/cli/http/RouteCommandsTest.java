@@ -78,7 +78,8 @@ class RouteCommandsTest {
     private static void assertThatEachShardAnswers(LocalCluster nodes) throws IOException {
         assertThat(nodes.run("leader show shop")).containsSubsequence("shop-1:\n  n1", "shop-2:\n  n2");
         assertThat(nodes.run("leader show shop-1")).startsWith("n1");
-        for (String command : Set.of("verify", "snapshot take", "peers list", "standby list", "shards claim", "shards idempotency")) {
+        for (String command :
+                Set.of("verify", "snapshot take", "peers list", "standby list", "shards claim", "shards idempotency")) {
             assertThat(nodes.run(command + " shop")).contains("shop-1:", "shop-2:");
             assertThat(nodes.expect(ExitCode.NOT_FOUND, command + " shoe").err())
                     .contains("no shard 'shoe'");

@@ -58,7 +58,8 @@ class IdempotencyLifetimeTest {
                             .path("lifetimeMillis")
                             .asLong())
                     .isEqualTo(WEEK.toMillis());
-            assertThat(refusal(nodes, ExitCode.REFUSED, "spare --lifetime 8d")).contains("set the lifetime on its primary");
+            assertThat(refusal(nodes, ExitCode.REFUSED, "spare --lifetime 8d"))
+                    .contains("set the lifetime on its primary");
         }
     }
 

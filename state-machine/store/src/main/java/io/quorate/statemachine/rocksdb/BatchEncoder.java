@@ -1,6 +1,5 @@
 package io.quorate.statemachine.rocksdb;
 
-import java.util.List;
 import io.quorate.statemachine.store.DeletedRanges;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
@@ -10,6 +9,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -96,7 +96,10 @@ final class BatchEncoder {
     byte[] encode(List<Map.Entry<Bytes, Bytes>> rows) {
         long size = 0;
         for (Map.Entry<Bytes, Bytes> row : rows) {
-            size += 2L + 2 * MAX_VARINT_BYTES + row.getKey().length() + row.getValue().length();
+            size += 2L
+                    + 2 * MAX_VARINT_BYTES
+                    + row.getKey().length()
+                    + row.getValue().length();
         }
         begin(DeletedRanges.NONE, size);
         for (Map.Entry<Bytes, Bytes> row : rows) {

@@ -49,7 +49,9 @@ final class DirtyRows implements AutoCloseable {
         for (DeletedRanges.Range range : ranges.all()) {
             for (SortedKeys keys : List.of(generation, waiting)) {
                 keys.forEachIn(
-                        range.from(), range.end(), key -> growth[0] -= cache.settle(owner, key, write.sequence(), true));
+                        range.from(),
+                        range.end(),
+                        key -> growth[0] -= cache.settle(owner, key, write.sequence(), true));
             }
         }
         resize(growth[0]);

@@ -3,7 +3,6 @@ package io.quorate.statemachine.rocksdb;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -121,7 +120,8 @@ final class HotKeys {
         loading = true;
         long rows = 0;
         try (HotKeyFile.Reader file = new HotKeyFile.Reader(directory);
-                ReadOptions options = new ReadOptions().setFillCache(false).setValueSizeSoftLimit(ParallelReads.MAX_BYTES)) {
+                ReadOptions options =
+                        new ReadOptions().setFillCache(false).setValueSizeSoftLimit(ParallelReads.MAX_BYTES)) {
             database.rows().expectReads();
             for (List<Bytes> keys = file.next(KEYS_PER_STEP); !keys.isEmpty(); keys = file.next(KEYS_PER_STEP)) {
                 checkOpen.run();

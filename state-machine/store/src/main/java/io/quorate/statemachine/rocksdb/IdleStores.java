@@ -1,11 +1,11 @@
 package io.quorate.statemachine.rocksdb;
 
-import java.nio.file.Files;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.wal.resource.HeapShares;
 import io.quorate.wal.resource.HeapShares.Share;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.Optional;
@@ -105,7 +105,8 @@ public final class IdleStores {
                     }
                 },
                 spareBytes,
-                () -> Files.exists(live.resolve(HotKeyFile.NAME)) && live.toFile().getUsableSpace() > 2 * reserveBytes);
+                () -> Files.exists(live.resolve(HotKeyFile.NAME))
+                        && live.toFile().getUsableSpace() > 2 * reserveBytes);
         try {
             store.reader();
             return store;

@@ -1,10 +1,5 @@
 package io.quorate.statemachine.rocksdb;
 
-import java.util.function.UnaryOperator;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.atomic.AtomicLong;
-import java.io.IOException;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.rocksdb.CheckpointManifest.FileEntry;
 import io.quorate.statemachine.store.DeletedRanges;
@@ -17,6 +12,7 @@ import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +22,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
@@ -376,8 +376,8 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
                 checkNotFailed();
                 int changedRows = batch.changes(Keyspace.USER).size();
                 long spareBytes = mayDefer ? writeBack.beforeBatch(changedRows) : RowWrites.WRITE_THROUGH;
-                StoreDatabase.Written written =
-                        database.write(ranges, batch, spareBytes, counting(ranges).andThen(encode), stalls);
+                StoreDatabase.Written written = database.write(
+                        ranges, batch, spareBytes, counting(ranges).andThen(encode), stalls);
                 publish.run();
                 wrote(batch, written);
                 bytes = written.bytes() + writeBackAfter(changedRows);
@@ -463,7 +463,9 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
 
         private boolean isStopped() {
             guard.checkOpen();
-            return failure != null || database.hasFailedInBackground() || Thread.currentThread().isInterrupted();
+            return failure != null
+                    || database.hasFailedInBackground()
+                    || Thread.currentThread().isInterrupted();
         }
 
         @Override

@@ -315,7 +315,8 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
 
     /** Returns the size of the overwritten rows that the row cache has yet to write to RocksDB. */
     public long dirtyBytes() {
-        return whileOpen(() -> shared.rows().map(rows -> rows.dirtyBudget().rowBytes()).orElse(0L));
+        return whileOpen(
+                () -> shared.rows().map(rows -> rows.dirtyBudget().rowBytes()).orElse(0L));
     }
 
     private long whileOpen(LongSupplier figure) {

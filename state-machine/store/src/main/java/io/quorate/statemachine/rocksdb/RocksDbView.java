@@ -148,7 +148,8 @@ final class RocksDbView implements StateView {
         boolean deferred = keyspace == Keyspace.USER && database.rows().hasDeferredAt(sequence);
         return (key, stored) -> {
             lease.checkOpen();
-            return visitor.visit(key, deferred ? database.points().deferred(key, sequence).orElse(stored) : stored);
+            return visitor.visit(
+                    key, deferred ? database.points().deferred(key, sequence).orElse(stored) : stored);
         };
     }
 

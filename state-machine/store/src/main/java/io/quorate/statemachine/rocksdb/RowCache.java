@@ -1,6 +1,5 @@
 package io.quorate.statemachine.rocksdb;
 
-import java.util.stream.IntStream;
 import io.quorate.wal.log.Bytes;
 import java.util.Arrays;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 
 /**
  * A bounded map outside the heap, from an owner, a key and a sequence number to a value. It may drop any row that RocksDB also has. All stores of a

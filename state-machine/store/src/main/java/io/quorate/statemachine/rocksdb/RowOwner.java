@@ -57,7 +57,8 @@ final class RowOwner {
 
     /** Notes the ranges of a write. If there are too many to compare, all earlier rows count as deleted. */
     synchronized void hide(DeletedRanges ranges, long next) {
-        long sequence = Math.max(next, floor()); // The rows of a failed write have the same number, and must stay hidden.
+        long sequence =
+                Math.max(next, floor()); // The rows of a failed write have the same number, and must stay hidden.
         List<Deletion> all = new ArrayList<>(deletions.ranges());
         ranges.all().forEach(range -> all.add(new Deletion(range, sequence)));
         if (all.size() > MAX_RANGES) {

@@ -83,7 +83,8 @@ final class RowStripe implements AutoCloseable {
      *
      * @return true if it has added the row
      */
-    synchronized boolean fill(RowOwner owner, int hash, Bytes key, Bytes value, long sequence, LongPredicate isCurrent) {
+    synchronized boolean fill(
+            RowOwner owner, int hash, Bytes key, Bytes value, long sequence, LongPredicate isCurrent) {
         if (!isCurrent.test(sequence)) {
             return false;
         }

@@ -139,7 +139,8 @@ final class RowWrites implements AutoCloseable {
      *
      * @param spareDiskBytes the room for later checkpoints, or {@link #WRITE_THROUGH}
      */
-    Map<Bytes, Optional<Bytes>> beforeWrite(Map<Bytes, Optional<Bytes>> changes, DeletedRanges ranges, long spareDiskBytes) {
+    Map<Bytes, Optional<Bytes>> beforeWrite(
+            Map<Bytes, Optional<Bytes>> changes, DeletedRanges ranges, long spareDiskBytes) {
         if (dirtyBytes() > 0) {
             snapshots.lock();
         }
@@ -149,7 +150,8 @@ final class RowWrites implements AutoCloseable {
             return changes;
         }
         long next = latestSequence + 1;
-        long allowedBytes = spareDiskBytes == WRITE_THROUGH ? -1 : dirty.orElseThrow().allowedBytes(spareDiskBytes);
+        long allowedBytes =
+                spareDiskBytes == WRITE_THROUGH ? -1 : dirty.orElseThrow().allowedBytes(spareDiskBytes);
         RowChanges write = new RowChanges(owner, next, allowedBytes);
         current = Optional.of(write);
         if (!ranges.isEmpty()) {

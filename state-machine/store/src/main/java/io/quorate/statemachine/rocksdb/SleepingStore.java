@@ -1,6 +1,5 @@
 package io.quorate.statemachine.rocksdb;
 
-import java.util.function.BooleanSupplier;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.app.StateView.Visitor;
 import io.quorate.statemachine.store.KeyGaps;
@@ -25,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;

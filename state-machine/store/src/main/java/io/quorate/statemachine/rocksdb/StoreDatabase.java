@@ -1,7 +1,5 @@
 package io.quorate.statemachine.rocksdb;
 
-import java.util.function.Function;
-import java.util.Optional;
 import io.quorate.statemachine.store.DeletedRanges;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
@@ -14,6 +12,8 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
@@ -267,7 +267,9 @@ final class StoreDatabase implements AutoCloseable {
         rows.checkIntact();
         committed.closeSpareCursor();
         if (rows.dirtyBytes() > 0) {
-            write(BatchEncoder.empty(), stalls); // New snapshots wait for the real write, so this one waits for a stall to end.
+            write(
+                    BatchEncoder.empty(),
+                    stalls); // New snapshots wait for the real write, so this one waits for a stall to end.
         }
         boolean done = false;
         try {

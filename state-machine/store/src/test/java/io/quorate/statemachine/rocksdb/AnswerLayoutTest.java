@@ -102,7 +102,9 @@ class AnswerLayoutTest {
     private static void checkScan(StateView view, Bytes from, Optional<Bytes> to, NavigableSet<Bytes> keys, int limit) {
         List<Bytes> forward = new ArrayList<>();
         view.scan(from, to, (key, value) -> forward.add(key) && forward.size() < limit);
-        assertThat(forward).as("%s to %s", from, to).isEqualTo(keys.stream().limit(limit).toList());
+        assertThat(forward)
+                .as("%s to %s", from, to)
+                .isEqualTo(keys.stream().limit(limit).toList());
         List<Bytes> backward = new ArrayList<>();
         view.scanReverse(from, to, (key, value) -> backward.add(key) && backward.size() < limit);
         assertThat(backward)
@@ -135,7 +137,10 @@ class AnswerLayoutTest {
         batches++;
         for (int row = 0; row < 3000; row++) {
             batch.put(Keyspace.USER, States.key(row), States.key(batches));
-            batch.put(Keyspace.SYSTEM, AnswerKeys.of(segment, States.noise(batches << 32 | row, 16)), States.noise(row, 33));
+            batch.put(
+                    Keyspace.SYSTEM,
+                    AnswerKeys.of(segment, States.noise(batches << 32 | row, 16)),
+                    States.noise(row, 33));
         }
         store.write(batch, States.position(batches));
         database.flush(true);

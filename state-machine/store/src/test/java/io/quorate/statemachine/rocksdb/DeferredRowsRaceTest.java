@@ -77,8 +77,8 @@ class DeferredRowsRaceTest {
                     this::readSnapshot, this::scanLatest, this::readLatest, this::fetchAndWarmUp, this::checkpoint);
             CountDownLatch unfinished = new CountDownLatch(readers.size());
             List<CompletableFuture<Void>> threads = readers.stream()
-                    .map(reader -> CompletableFuture.runAsync(
-                            () -> repeat(reader, unfinished), Thread.ofPlatform()::start))
+                    .map(reader ->
+                            CompletableFuture.runAsync(() -> repeat(reader, unfinished), Thread.ofPlatform()::start))
                     .toList();
             int writesWithDirtyRows = 0;
             try {

@@ -176,7 +176,8 @@ class DeferredRowsTest {
         writeAround(batchOf(ROWS, NEWER), () -> taken.set(overtake(store::snapshot)));
 
         try (StateSnapshot snapshot = taken.get().join()) {
-            assertReads(snapshot.view(Keyspace.USER), ROWS, snapshot.position().equals(store.position()) ? DIRTY : NEWER);
+            assertReads(
+                    snapshot.view(Keyspace.USER), ROWS, snapshot.position().equals(store.position()) ? DIRTY : NEWER);
         }
     }
 

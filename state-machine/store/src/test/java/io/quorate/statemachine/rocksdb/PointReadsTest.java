@@ -80,7 +80,8 @@ class PointReadsTest {
         assertThat(latest.get(KEY)).contains(OLD);
         StateBatch failing = new StateBatch();
         failing.put(Keyspace.USER, KEY, Bytes.utf8("new"));
-        assertThatThrownBy(() -> database.write(DeletedRanges.NONE, failing, RowWrites.WRITE_THROUGH, null, new StallClock()))
+        assertThatThrownBy(() ->
+                        database.write(DeletedRanges.NONE, failing, RowWrites.WRITE_THROUGH, null, new StallClock()))
                 .isInstanceOf(NullPointerException.class);
 
         States.put(store, 1, States.key(1), OLD);

@@ -164,7 +164,12 @@ final class RowCacheModel implements AutoCloseable {
 
     /** Deletes short ranges that begin at hot rows. Each has a large row, so that it becomes a range tombstone. */
     void deleteShortRanges() {
-        List<Integer> starts = random.ints(0, HOT.size()).distinct().limit(12).map(i -> 50 * i).boxed().toList();
+        List<Integer> starts = random.ints(0, HOT.size())
+                .distinct()
+                .limit(12)
+                .map(i -> 50 * i)
+                .boxed()
+                .toList();
         Bytes ballast = Bytes.wrap(new byte[270_000]);
         apply(
                 (state, after) -> {
@@ -178,8 +183,7 @@ final class RowCacheModel implements AutoCloseable {
 
     /** One range goes to the store with the entry's last write, and many go in parts. */
     private void deleteShortRanges(List<Integer> starts) {
-        apply(
-                (state, after) -> HOT.forEach(key -> change(key, 20, state, after)), ApplyResult.OK);
+        apply((state, after) -> HOT.forEach(key -> change(key, 20, state, after)), ApplyResult.OK);
         apply(
                 (state, after) -> {
                     for (int start : starts) {
@@ -426,7 +430,9 @@ final class RowCacheModel implements AutoCloseable {
         checkReaders();
         if (replica.store() instanceof ManagedStore managed) {
             managed.fetch(someKeys(), Runnable::run)
-                    .forEach((key, value) -> assertThat(value).as("a prefetch reads %s", key.utf8()).isEqualTo(rows.get(key)));
+                    .forEach((key, value) -> assertThat(value)
+                            .as("a prefetch reads %s", key.utf8())
+                            .isEqualTo(rows.get(key)));
         }
         changeNeighbour(HOT.get(moments.nextInt(HOT.size())));
         compare("the neighbour", neighbour.view(Keyspace.USER), neighbourRows);

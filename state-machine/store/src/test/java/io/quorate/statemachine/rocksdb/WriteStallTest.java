@@ -1,20 +1,20 @@
 package io.quorate.statemachine.rocksdb;
 
-import static org.awaitility.Awaitility.await;
-import java.util.concurrent.CompletableFuture;
-import java.util.Optional;
-import java.time.Duration;
-import io.quorate.statemachine.store.StateSnapshot;
-import io.quorate.statemachine.store.StateBatch;
-import io.quorate.statemachine.store.Keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
+import io.quorate.statemachine.store.StateBatch;
+import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.MutableColumnFamilyOptions;
@@ -54,7 +54,8 @@ class WriteStallTest {
     }
 
     @Test
-    void aSnapshotDoesNotWaitForAStalledWriteOverDirtyRows(@TempDir Path directory) throws IOException, RocksDBException {
+    void aSnapshotDoesNotWaitForAStalledWriteOverDirtyRows(@TempDir Path directory)
+            throws IOException, RocksDBException {
         try (SharedMemory shared = new SharedMemory(
                 RocksDbMemory.local(), DirectIo.OFF, false, RowCaching.ON, BatchHeap.of(HeapShares.ofJvm()))) {
             StoreDatabase database = StoreDatabase.open(shared, directory, false);
@@ -63,7 +64,8 @@ class WriteStallTest {
                 store.view(Keyspace.USER).get(States.key(0));
                 database.db().pauseBackgroundWork();
                 CompletableFuture<Void> writer = new CompletableFuture<>();
-                Thread.ofPlatform().start(() -> writer.completeAsync(() -> writeBeyondTheMemtables(store), Runnable::run));
+                Thread.ofPlatform()
+                        .start(() -> writer.completeAsync(() -> writeBeyondTheMemtables(store), Runnable::run));
                 try {
                     await().until(() -> database.db().getLongProperty("rocksdb.is-write-stopped") == 1);
                     assertThat(database.rows().dirtyBytes()).isPositive();

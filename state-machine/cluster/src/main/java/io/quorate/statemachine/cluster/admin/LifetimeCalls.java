@@ -35,7 +35,8 @@ public record LifetimeCalls(ClusterCalls calls, ShardId shard) {
             }
             throw new AdminException(
                     AdminError.REFUSED,
-                    "the leader of shard " + shard + " runs a release without feature level 14; upgrade all nodes, and run"
+                    "the leader of shard " + shard
+                            + " runs a release without feature level 14; upgrade all nodes, and run"
                             + " 'quorate shards upgrade' for meta and for " + shard,
                     e);
         }

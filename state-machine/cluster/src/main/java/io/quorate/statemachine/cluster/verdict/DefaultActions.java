@@ -226,8 +226,7 @@ final class DefaultActions {
                 List.of(
                         run("snapshot", "take", shard).explained("Remove the cause, and then take a checkpoint."),
                         inspect("Read the node's log, and check its disk."));
-            case IDEMPOTENCY_KEYS_FULL ->
-                upgradeForKeys(shard, "Until then, send fewer keys.");
+            case IDEMPOTENCY_KEYS_FULL -> upgradeForKeys(shard, "Until then, send fewer keys.");
             case SESSIONS_FULL ->
                 List.of(
                         WAIT,

@@ -26,7 +26,8 @@ final class IdempotencyOperations {
             throw new AdminException(AdminError.INVALID, e.getMessage(), e);
         }
         if (request.shard().equals(ShardId.METADATA)) {
-            throw new AdminException(AdminError.REFUSED, "shard meta is the cluster's own, and has no idempotency keys");
+            throw new AdminException(
+                    AdminError.REFUSED, "shard meta is the cluster's own, and has no idempotency keys");
         }
         VersionOperations.confirmLeads(shard, timeout);
         if (shard.shipping().standing().standby()) {

@@ -110,7 +110,9 @@ public final class ShardAppends {
         shard.metrics().gauge("batcher.in_flight", batcher::inFlight);
         shard.metrics().gauge("idempotency.bytes", () -> shard.state().facts().idempotencyBytes());
         shard.metrics()
-                .gauge("idempotency.lifetime.seconds", () -> shard.state().facts().idempotencyLifetimeMillis() / 1000);
+                .gauge(
+                        "idempotency.lifetime.seconds",
+                        () -> shard.state().facts().idempotencyLifetimeMillis() / 1000);
         shard.metrics().failures().watchTimes(this::times);
     }
 

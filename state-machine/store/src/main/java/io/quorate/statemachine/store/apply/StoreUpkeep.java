@@ -1,11 +1,10 @@
 package io.quorate.statemachine.store.apply;
 
-import java.util.concurrent.RejectedExecutionException;
-import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.rocksdb.ManagedStore;
 import io.quorate.statemachine.rocksdb.StallClock;
 import io.quorate.statemachine.rocksdb.StoreBacklog;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.health.ShardMetrics;
 import io.quorate.statemachine.store.own.OwnStatePurge;
 import io.quorate.statemachine.store.own.OwnStateStore;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;

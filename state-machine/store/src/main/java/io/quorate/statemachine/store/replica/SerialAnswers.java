@@ -73,7 +73,10 @@ final class SerialAnswers {
     /** What is needed to drop an answer. */
     private record Stored(long timeMillis, Bytes key, long bytes) {
         Stored(Row row) {
-            this(row.answer().timeMillis(), Bytes.wrap(row.key().toArray()), row.answer().countedBytes());
+            this(
+                    row.answer().timeMillis(),
+                    Bytes.wrap(row.key().toArray()),
+                    row.answer().countedBytes());
         }
     }
 
@@ -168,7 +171,10 @@ final class SerialAnswers {
                 break;
             }
             if (row.answer().hasResult()) {
-                batch.put(Keyspace.SYSTEM, bySerial(serial), new Row(row.key(), row.answer().erased()).encode());
+                batch.put(
+                        Keyspace.SYSTEM,
+                        bySerial(serial),
+                        new Row(row.key(), row.answer().erased()).encode());
             }
         }
         return new Erased(serial, serial == end && end < next);

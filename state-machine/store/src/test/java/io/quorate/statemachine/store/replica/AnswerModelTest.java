@@ -100,7 +100,9 @@ class AnswerModelTest {
             }
             if (random.nextInt(1500) == 0) {
                 both.forEach(replica -> replica.erase(now));
-                model.values().forEach(use -> use.erased |= !use.outcome.result().value().isEmpty());
+                model.values()
+                        .forEach(use ->
+                                use.erased |= !use.outcome.result().value().isEmpty());
             }
         }
 
@@ -123,7 +125,8 @@ class AnswerModelTest {
             passTime(first);
             LogRecord record = AnswerReplica.keyed(key, command);
             int repeats = random.nextInt(50) == 0 ? 100 : random.nextInt(2);
-            ApplyResult result = new ApplyResult(random.nextInt(8) == 0, Bytes.utf8((step + "-result").repeat(repeats)));
+            ApplyResult result =
+                    new ApplyResult(random.nextInt(8) == 0, Bytes.utf8((step + "-result").repeat(repeats)));
             Committed applied = new Committed(new Lsn(small.lsn() + 1), result);
 
             AppendOutcome outcome = small.append(record, now, result);

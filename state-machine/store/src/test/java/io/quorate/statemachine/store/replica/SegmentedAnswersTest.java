@@ -92,8 +92,10 @@ class SegmentedAnswersTest {
                                 + "000000000000000700000000000000070000000000000081"
                                 + "0000000000000012000000000000001200000000000000c0",
                         "616e7377657273322f6c69666574696d65=0000000000000050",
-                        "fffffffffe3e23e8160039594a33894f6564e1b134=00000000000000120000000000000002" + command + "0d6e",
-                        "ffffffffffca978112ca1bbdcafac231b39a23dc4d=00000000000000070000000000000001" + command + "0872");
+                        "fffffffffe3e23e8160039594a33894f6564e1b134=00000000000000120000000000000002" + command
+                                + "0d6e",
+                        "ffffffffffca978112ca1bbdcafac231b39a23dc4d=00000000000000070000000000000001" + command
+                                + "0872");
     }
 
     @Test
@@ -130,7 +132,9 @@ class SegmentedAnswersTest {
         assertThat(replica.answers().bytes()).isEqualTo(128L * (ROOM_KEYS + 1));
         pass(ROOM_KEYS / 2, 2 * DAY);
         assertThat(replica.answers().bytes()).isEqualTo(128);
-        assertThat(replica.rows()).as("three rows of counts and settings, and the new key").hasSize(4);
+        assertThat(replica.rows())
+                .as("three rows of counts and settings, and the new key")
+                .hasSize(4);
     }
 
     @Test
@@ -175,7 +179,8 @@ class SegmentedAnswersTest {
         assertThat(replica.erase(DAY)).isEqualTo(4);
 
         String secret = HexFormat.of().formatHex(SECRET.value().toArray());
-        assertThat(hexRows().stream().filter(row -> row.contains(secret)).count()).isZero();
+        assertThat(hexRows().stream().filter(row -> row.contains(secret)).count())
+                .isZero();
         assertThat(append("new-0", DAY + 1)).isInstanceOf(Indeterminate.class);
         assertThat(append("later", DAY + 1)).isEqualTo(later);
     }
