@@ -43,9 +43,10 @@ class PlantedRowCacheBugsTest {
 
     @ParameterizedTest(name = "{3}: {1}")
     @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
-            RowStripe # || isNeeded(old, write.owner(), write.sequence()) # || false # viewsThatStayOpen
+            RowStripe # && isNeeded(old, owner, write.sequence()) # && false # viewsThatStayOpen
             RowStripe # if (!rows.isPinned(row)) # if (true) # viewsThatStayOpen
-            RowStripe # if (!rows.isPinned(rowIn(slot))) # if (true) # viewsThatStayOpen
+            RowStripe # && !rows.isPinned(rowIn(slot)) # && true # viewsThatStayOpen
+            RowWrites # && !owner.hasViewIn(0, deferredUntil) # && true # viewsThatStayOpen
             RowStripe # owner.hasViewIn(row.from(), sequence) ? # false ? # viewsThatStayOpen
             RowSegments # boolean pinned = isPinned(row); # boolean pinned = row.until() == CachedRow.DIRTY; # viewsThatStayOpen
             RowSegments # if (!isPinned(row)) # if (row.until() != CachedRow.DIRTY) # viewsThatStayOpen

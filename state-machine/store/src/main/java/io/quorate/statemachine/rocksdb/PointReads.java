@@ -75,7 +75,7 @@ final class PointReads {
 
     /** Returns one of the application's rows if a snapshot of RocksDB at this sequence number has an older value. */
     Optional<Bytes> deferred(Bytes key, long sequence) {
-        if (!writes.hasDeferredAt(sequence)) {
+        if (!writes.mayBeDeferred(key, sequence)) {
             return Optional.empty();
         }
         Optional<Bytes> value = cache.orElseThrow().deferred(owner, key, sequence);

@@ -152,9 +152,13 @@ final class RowCache implements AutoCloseable {
         return stripes[(int) ((hash >>> Integer.SIZE) * stripes.length >>> Integer.SIZE)];
     }
 
-    /** {@link Bytes#hashCode} has too few distinct values for millions of numeric keys. */
     private static long hash(RowOwner owner, Bytes key) {
-        long hash = mix(owner.id() << Short.SIZE ^ key.length());
+        return hash(owner.id(), key);
+    }
+
+    /** {@link Bytes#hashCode} has too few distinct values for millions of numeric keys. */
+    static long hash(long seed, Bytes key) {
+        long hash = mix(seed << Short.SIZE ^ key.length());
         int at = 0;
         for (; at + Long.BYTES <= key.length(); at += Long.BYTES) {
             hash = mix(hash ^ key.longAt(at));

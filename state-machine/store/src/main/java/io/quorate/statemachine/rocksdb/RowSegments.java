@@ -1,5 +1,7 @@
 package io.quorate.statemachine.rocksdb;
 
+import java.util.Queue;
+import java.util.ArrayDeque;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -44,10 +46,14 @@ final class RowSegments implements AutoCloseable {
     private final int[] ends = new int[MAX_SEGMENTS];
     private final Map<Long, Share> shares = new HashMap<>();
 
+    /** The full segments that consist mostly of copies for snapshots, the oldest first. They are swept before any other. */
+    private final Queue<Integer> segmentsOfCopies = new ArrayDeque<>();
+
     private RowIndex index = new RowIndex(1);
     private byte[] scratch = new byte[0];
     private int segmentCount;
     private int appending;
+    private int appendedCopyBytes;
     private int nextSwept;
     private int liveBytes;
     private int rowsBeforeGrowth;
@@ -116,6 +122,13 @@ final class RowSegments implements AutoCloseable {
         return location;
     }
 
+    /** The same for a version that only a snapshot needs. */
+    int allocateCopy(RowOwner owner, int hash, int size) {
+        int location = allocate(owner, hash, size);
+        appendedCopyBytes += location == RowIndex.NONE ? 0 : size;
+        return location;
+    }
+
     /** Returns the slot that a full bucket gives up, if possible that of a row which was not read. It is -1 if all rows are pinned. */
     private int leastWanted(int hash) {
         int chosen = -1;
@@ -158,13 +171,20 @@ final class RowSegments implements AutoCloseable {
         shares.remove(owner.id());
     }
 
-    /** Sweeps at most one segment for the row, so that no caller waits long. */
+    /** Sweeps at most two segments for the row, so that no caller waits long. */
     private boolean makeRoom(int size) {
         int segmentBytes = 1 << segmentBits;
         if (index.isCrowded() && 2 * index.sizeBytes() <= budgetBytes / INDEX_SHARE && --rowsBeforeGrowth < 0) {
             growIndex();
         }
         if (segmentCount > 0 && ends[appending] + size <= segmentBytes) {
+            return true;
+        }
+        if (appendedCopyBytes > segmentBytes / 2 && !segmentsOfCopies.contains(appending)) {
+            segmentsOfCopies.add(appending);
+        }
+        appendedCopyBytes = 0;
+        if (bytesBeforeSweep <= 0 && reuseSegmentOfCopies()) {
             return true;
         }
         boolean mayGrow = sizeBytes() + segmentBytes <= budgetBytes;
@@ -178,10 +198,27 @@ final class RowSegments implements AutoCloseable {
         } else {
             appending = nextSwept % segmentCount;
             nextSwept = appending + 1;
+            segmentsOfCopies.remove(appending);
             int pinnedBytes = sweep(appending, segmentBytes, !mayGrow);
             bytesBeforeSweep = pinnedBytes > segmentBytes / 8 * 7 ? segmentBytes / 8 : 0;
         }
         return ends[appending] + size <= segmentBytes;
+    }
+
+    /** Returns true if the oldest such segment has become mostly free, and takes the next rows. */
+    private boolean reuseSegmentOfCopies() {
+        if (segmentsOfCopies.isEmpty()) {
+            return false;
+        }
+        int oldest = segmentsOfCopies.element();
+        int segmentBytes = 1 << segmentBits;
+        boolean stillNeeded = sweep(oldest, segmentBytes, false) > segmentBytes / 2;
+        boolean free = ends[oldest] <= segmentBytes / 2;
+        if (!stillNeeded) {
+            segmentsOfCopies.remove();
+        }
+        appending = free ? oldest : appending;
+        return free;
     }
 
     /** The larger index takes the place of the last segments if the budget is spent. */
@@ -214,6 +251,7 @@ final class RowSegments implements AutoCloseable {
     private void freeLastSegment() {
         int last = segmentCount - 1;
         sweep(last, 0, true);
+        segmentsOfCopies.remove(last);
         segments[last] = null;
         memory[last].close();
         segmentCount--;

@@ -9,7 +9,7 @@ import java.util.function.LongPredicate;
 
 /**
  * The part of a {@link RowCache} that shares one lock. A key has at most one newest {@linkplain CachedRow version}, which is overwritten in place
- * while its size stays and no snapshot needs it. Older versions lie in the same bucket. Thread-safe.
+ * while its size stays. If a snapshot needs the old value, that is copied first, and gets a slot in the same bucket. Thread-safe.
  */
 final class RowStripe implements AutoCloseable {
     private final RowSegments rows;
@@ -135,15 +135,42 @@ final class RowStripe implements AutoCloseable {
         long size = CachedRow.sizeOf(key.length(), value.length());
         boolean wasRead = old.is(CachedRow.WAS_READ);
         int hash = old.hash();
-        int free = slot;
-        if (size != old.sizeBytes() || isNeeded(old, write.owner(), write.sequence())) {
-            replace(slot, write.sequence());
-            free = unusedVersion(write.owner(), hash, key, size);
+        RowOwner owner = write.owner();
+        boolean inPlace = size == old.sizeBytes();
+        int newest = slot;
+        if (inPlace && isNeeded(old, owner, write.sequence())) {
+            inPlace = keepCopy(old, write, key);
+            newest = newest(owner, hash, key); // Making room may have moved it, or evicted it after the snapshot's close.
         }
-        if (free < 0) {
-            return add(write.owner(), hash, key, value, write.sequence(), until, wasRead);
+        if (inPlace && newest >= 0) {
+            rowIn(newest).writeValue(value, write.sequence(), until, wasRead, rows.scratch());
+            return true;
+        } else if (newest >= 0) {
+            replace(newest, write.sequence());
         }
-        rowIn(free).writeValue(value, write.sequence(), until, wasRead, rows.scratch());
+        return add(owner, hash, key, value, write.sequence(), until, wasRead);
+    }
+
+    /**
+     * Copies a version for the snapshots that need it, and returns false if there is no room. The newest versions thus stay where they are, and
+     * the copies fill segments of their own, which are soon free again.
+     */
+    private boolean keepCopy(CachedRow row, RowChanges write, Bytes key) {
+        RowOwner owner = write.owner();
+        int hash = row.hash();
+        int size = row.sizeBytes();
+        Bytes value = row.value();
+        long from = row.from();
+        long until = Math.min(row.until(), write.sequence());
+        int unused = unusedVersion(owner, hash, key, size);
+        int location = unused < 0 ? rows.allocateCopy(owner, hash, size) : rows.index().location(unused);
+        if (location == RowIndex.NONE) {
+            return false;
+        }
+        CachedRow copy = rows.rowAt(location);
+        copy.writeKey(owner.id(), hash, key, rows.scratch());
+        copy.writeValue(value, from, until, false, rows.scratch());
+        copy.set(CachedRow.REPLACED);
         return true;
     }
 
@@ -162,10 +189,10 @@ final class RowStripe implements AutoCloseable {
         }
     }
 
-    /** Returns the slot of an old version of this size that no snapshot needs any more, or -1. A hot row thus alternates between two places. */
+    /** Returns the slot of an old version of this size that no snapshot needs any more, or -1. A hot row thus needs few slots. */
     private int unusedVersion(RowOwner owner, int hash, Bytes key, long size) {
         for (int slot = first(owner, hash, key); slot >= 0; slot = next(owner, hash, key, slot)) {
-            if (!rows.isPinned(rowIn(slot))) {
+            if (rowIn(slot).is(CachedRow.REPLACED) && !rows.isPinned(rowIn(slot))) {
                 if (rowIn(slot).sizeBytes() == size) {
                     return slot;
                 }

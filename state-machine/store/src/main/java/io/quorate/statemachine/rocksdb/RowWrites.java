@@ -51,6 +51,8 @@ final class RowWrites implements AutoCloseable {
     private volatile boolean writing;
     /** RocksDB alone is right from this sequence number on. */
     private volatile long deferredUntil;
+    /** It has the key of each version that a snapshot may need. Setting {@link #deferredUntil} publishes its keys. */
+    private volatile Optional<KeyBits> deferredKeys = Optional.empty();
     /** Written rows enter the cache only once reads are expected, so that a store which is only written or scanned takes none of it. */
     private volatile boolean readByKey;
 
@@ -93,6 +95,11 @@ final class RowWrites implements AutoCloseable {
     /** Returns false if RocksDB has every value of this sequence number. */
     boolean hasDeferredAt(long sequence) {
         return sequence < deferredUntil;
+    }
+
+    /** Returns false if RocksDB has the value of a key for an open snapshot. */
+    boolean mayBeDeferred(Bytes key, long sequence) {
+        return hasDeferredAt(sequence) && deferredKeys.orElseThrow().mayHave(key);
     }
 
     /** Returns the dirty value of a key that a failed write has taken from the cache. */
@@ -159,6 +166,10 @@ final class RowWrites implements AutoCloseable {
         }
         Map<Bytes, Optional<Bytes>> undeferred = change(cache.get(), changes, write);
         if (!write.dirtied().isEmpty()) {
+            if (deferredUntil != NEVER && !owner.hasViewIn(0, deferredUntil)) {
+                deferredKeys = Optional.of(new KeyBits());
+            }
+            write.dirtied().forEach(deferredKeys.orElseThrow()::add);
             deferredUntil = NEVER;
         }
         return undeferred;

@@ -71,6 +71,27 @@ class RowCacheTest {
     }
 
     @Test
+    void theCopiesForEarlierSnapshotsMakeRoomForThoseOfLaterOnes() {
+        int rows = 20_000;
+        try (RowCache cache = new RowCache(16 << 20, false)) {
+            putAll(cache, first, 0, rows, VALUE);
+            RowChanges dirtying = new RowChanges(first, 2, Long.MAX_VALUE);
+            IntStream.range(0, rows).forEach(row -> cache.change(dirtying, key(row), Optional.of(VALUE)));
+            long before = cache.usedBytes();
+            for (int view = 2; view < 22; view++) {
+                first.addView(view);
+                RowChanges write = new RowChanges(first, view + 1, Long.MAX_VALUE);
+                for (int row = view % 20; row < rows; row += 20) {
+                    cache.change(write, key(row), Optional.of(States.noise(view, VALUE.length())));
+                }
+                assertThat(cache.get(first, key(view % 20), view)).contains(VALUE);
+                first.removeView(view);
+            }
+            assertThat(cache.usedBytes()).isLessThan(before + before / 4);
+        }
+    }
+
+    @Test
     void rowsTakeMostOfTheBudgetAndNoDirectMemory() {
         long directBytes = directBytes();
         try (RowCache cache = new RowCache(32 << 20, false)) {
