@@ -97,9 +97,7 @@ final class ShardReplica implements ManagedShard, GroupEvents {
     private final LogShipping shipping;
     private final StandstillWatch standstill;
     private final ServingGate gate;
-    private final TimerFiring timers;
-    private final StepLogging steps;
-    private final OutcomeLogging outcomes;
+    private final ReplicaTicks ticks;
     private final ReplicaReport report;
 
     ShardReplica(
@@ -140,11 +138,8 @@ final class ShardReplica implements ManagedShard, GroupEvents {
         this.standstill = new StandstillWatch(context, this::parked, this::healed);
         this.agreement = new VersionAgreement(context);
         this.gate = shared.gates().apply(this);
-        this.timers = new TimerFiring(context, appends, this::leadership);
-        this.report =
-                new ReplicaReport(context, committed, timers, () -> readyEpoch().isPresent());
-        this.steps = new StepLogging(context, appends);
-        this.outcomes = new OutcomeLogging(context, appends);
+        this.ticks = new ReplicaTicks(context, appends, reads, this::leadership);
+        this.report = new ReplicaReport(context, committed, ticks.timers(), () -> readyEpoch().isPresent());
     }
 
     private OptionalLong readyEpoch() {
@@ -385,7 +380,7 @@ final class ShardReplica implements ManagedShard, GroupEvents {
 
     /** Returns the status if only an event can give this replica work: it is healthy, nothing waits, and it has no periodic duty. */
     Optional<LogStatus> idleStatus() {
-        if (PeriodicDuties.exist(state) || hasDeadlines() || gate.refusal().isPresent()) {
+        if (PeriodicDuties.exist(state) || ticks.hasDeadlines() || gate.refusal().isPresent()) {
             return Optional.empty();
         }
         LogProgress progress = group.progress();
@@ -416,21 +411,7 @@ final class ShardReplica implements ManagedShard, GroupEvents {
 
     /** Is called unless the replica is idle. Returns true if the next call is needed within a few milliseconds. */
     boolean tick(long nowNanos) {
-        appends.expire(nowNanos);
-        reads.expire(nowNanos);
-        timers.tick(nowNanos);
-        steps.tick(nowNanos);
-        outcomes.tick(nowNanos);
-        if (state.feed().hasSinks()) {
-            state.feed().leads(leadership());
-        }
-        return hasDeadlines()
-                || state.facts().timers().pending() > 0
-                || state.feed().hasSinks();
-    }
-
-    private boolean hasDeadlines() {
-        return appends.hasWaiters() || reads.hasWaiters() || steps.isUnfinished() || outcomes.isPending();
+        return ticks.tick(nowNanos);
     }
 
     boolean hasBacklog() {
