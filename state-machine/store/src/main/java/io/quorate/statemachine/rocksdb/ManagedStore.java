@@ -28,6 +28,9 @@ public interface ManagedStore extends StateStore {
     /** Returns roughly how much the next checkpoint must write, beside its links to the files. It does not open an idle store. */
     long unflushedBytes();
 
+    /** Returns the part of that which is overwritten rows in the row cache. It does not block. */
+    long dirtyBytes();
+
     /** Returns the time that writes have waited for flushes and compactions. It does not block. */
     StallClock stalls();
 

@@ -290,6 +290,11 @@ final class ReopeningStore implements ManagedStore, StagingStore {
     }
 
     @Override
+    public long dirtyBytes() {
+        return database.map(RocksDbStateStore::dirtyBytes).orElse(0L);
+    }
+
+    @Override
     public long unflushedBytes() {
         return database.map(RocksDbStateStore::unflushedBytes).orElse(0L);
     }

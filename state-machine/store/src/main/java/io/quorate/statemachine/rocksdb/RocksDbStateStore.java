@@ -516,7 +516,12 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
 
     @Override
     public long unflushedBytes() {
-        return memtableBytes() + database.rows().dirtyBytes();
+        return memtableBytes() + dirtyBytes();
+    }
+
+    @Override
+    public long dirtyBytes() {
+        return database.rows().dirtyBytes();
     }
 
     @Override

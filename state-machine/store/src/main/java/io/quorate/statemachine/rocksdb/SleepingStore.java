@@ -411,6 +411,11 @@ final class SleepingStore implements ManagedStore, StagingStore {
     }
 
     @Override
+    public long dirtyBytes() {
+        return managed().map(ManagedStore::dirtyBytes).orElse(0L);
+    }
+
+    @Override
     public long unflushedBytes() {
         return managed().map(ManagedStore::unflushedBytes).orElse(0L);
     }

@@ -31,6 +31,9 @@ public final class ClosingGroups {
     /** For the checkpoints of all replicas of a stopping node. With the drain and {@link #ANSWERS}, it fits a grace period of 30 s. */
     public static final Duration CHECKPOINTS = Duration.ofSeconds(10);
 
+    /** A small machine writes dirty rows at about this rate. */
+    private static final long DIRTY_BYTES_PER_SECOND = 50 << 20;
+
     /** A leader without a majority gives up before, and a healthy one has answered before. */
     private static final Duration ANSWERS = Duration.ofSeconds(5);
 
@@ -94,5 +97,10 @@ public final class ClosingGroups {
             LockSupport.parkNanos(LOOK_AGAIN_NANOS);
         }
         return true;
+    }
+
+    /** Returns the time for a stopping node's checkpoints, which must first write the dirty rows of all its stores. */
+    static Duration checkpointTime(Duration timeout, long dirtyBytes) {
+        return timeout.plusSeconds(dirtyBytes / DIRTY_BYTES_PER_SECOND);
     }
 }

@@ -164,7 +164,8 @@ final class HostTicks {
                 .isDue(
                         state.bytesSinceCheckpoint(),
                         nowNanos,
-                        lives.served().all().size())) {
+                        lives.served().all().size(),
+                        state.upkeep().dirtyBytes())) {
             space.compactAndCheckpoint(
                     hosted.shard(), hosted.checkpoints(), state.upkeep(), state::bytesSinceCheckpoint);
         }

@@ -266,7 +266,7 @@ public final class ServedReplicas {
         }
     }
 
-    /** Sets how long the node's stop may take for all its checkpoints. Without a time, it writes none, as if the node were killed. */
+    /** Sets how long the node's stop may take for all its checkpoints, apart from writing dirty rows. Without a time, it writes none, as if the node were killed. */
     public void setCheckpointTimeoutOnClose(Optional<Duration> timeout) {
         checkpointTimeout = timeout;
     }
@@ -276,7 +276,8 @@ public final class ServedReplicas {
         replicas().forEach(ManagedShard::close);
         ClosingGroups.awaitAnswers(all().stream().map(Served::shard).toList());
         checkpointTimeout.ifPresent(timeout -> {
-            long deadline = System.nanoTime() + timeout.toNanos();
+            long dirtyBytes = all().stream().mapToLong(hosted -> hosted.driver().state().upkeep().dirtyBytes()).sum();
+            long deadline = System.nanoTime() + ClosingGroups.checkpointTime(timeout, dirtyBytes).toNanos();
             ThreadFactory writers = threads.tasks(self.node() + "-final-checkpoint", Stop.INTERRUPT);
             Executor writer = task -> writers.newThread(task).start();
             for (Served hosted : all()) {

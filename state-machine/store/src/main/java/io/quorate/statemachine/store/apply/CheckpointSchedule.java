@@ -12,6 +12,9 @@ public final class CheckpointSchedule {
     /** A burst has ended when one window adds less than this fraction of the most that a window has added. */
     private static final int QUIET_DIVISOR = 8;
 
+    /** A checkpoint that would write more than its log has grown waits for at most so many intervals. */
+    private static final int COSTLY_INTERVALS = 5;
+
     private final long intervalNanos;
     private final long bytes;
     private long lastNanos;
@@ -20,6 +23,7 @@ public final class CheckpointSchedule {
     private long windowStartNanos;
     private long bytesAtWindowStart;
     private long mostBytesInWindow;
+    private boolean busy;
 
     /** @param nowNanos the interval begins here */
     public CheckpointSchedule(Duration interval, long bytes, long nowNanos) {
@@ -39,11 +43,23 @@ public final class CheckpointSchedule {
     }
 
     /** The same on a node with this many shards. A checkpoint has a fixed cost, so among hundreds, those with few changes wait longer. */
-    public synchronized boolean isDue(long pendingBytes, long nowNanos, int shards) {
+    public boolean isDue(long pendingBytes, long nowNanos, int shards) {
+        return isDue(pendingBytes, nowNanos, shards, 0);
+    }
+
+    /**
+     * The same for a store with dirty rows. While those exceed the log and writes continue, waiting lets more changes of a row share one write.
+     * The size of the log still bounds what a restart must apply.
+     */
+    public synchronized boolean isDue(long pendingBytes, long nowNanos, int shards, long dirtyBytes) {
+        boolean burstEnded = hasBurstEnded(pendingBytes, nowNanos);
         int intervals = pendingBytes < FEW_BYTES ? 1 + shards / SHARDS_PER_INTERVAL : 1;
+        if (busy && dirtyBytes >= Math.max(BURST_BYTES, pendingBytes)) {
+            intervals = Math.max(intervals, COSTLY_INTERVALS);
+        }
         boolean mayTry = !failed || nowNanos - lastNanos >= Math.min(intervalNanos, RETRY.toNanos());
         boolean retry = failed && pendingBytes >= BURST_BYTES;
-        boolean due = ((hasBurstEnded(pendingBytes, nowNanos) || pendingBytes >= bytes || retry) && mayTry)
+        boolean due = ((burstEnded || pendingBytes >= bytes || retry) && mayTry)
                 || (pendingBytes > 0 && (nowNanos - lastNanos) / intervals >= intervalNanos);
         if (running || !due) {
             return false;
@@ -88,6 +104,7 @@ public final class CheckpointSchedule {
         windowStartNanos = nowNanos;
         bytesAtWindowStart = pendingBytes;
         mostBytesInWindow = Math.max(mostBytesInWindow, added);
+        busy = added > 0 && added >= mostBytesInWindow / QUIET_DIVISOR;
         return pendingBytes >= Math.max(BURST_BYTES, bytes / 8) && added < mostBytesInWindow / QUIET_DIVISOR;
     }
 

@@ -161,6 +161,11 @@ public final class StoreUpkeep {
         return store.map(ManagedStore::unflushedBytes).orElseGet(() -> checkpoints.newestBytes() + pendingBytes);
     }
 
+    /** As {@link ManagedStore#dirtyBytes}. */
+    public long dirtyBytes() {
+        return store.map(ManagedStore::dirtyBytes).orElse(0L);
+    }
+
     /** Deletes the checkpoints before the newest, unless a transfer or a check needs them. This needs no free space. It blocks. */
     public void releaseOlderCheckpoints() {
         checkpoints.setKeepsOne(true);

@@ -22,6 +22,35 @@ class CheckpointScheduleTest {
         assertThat(isDue(1 << 20, interval, 1000)).isTrue();
     }
 
+    @Test
+    void onlyABusyShardWithMoreDirtyRowsThanLogWaitsLonger() {
+        long seconds = Duration.ofMinutes(1).toSeconds();
+        assertThat(secondsUntilDue(0, 1000, Long.MAX_VALUE)).isEqualTo(seconds);
+        assertThat(secondsUntilDue(31 << 20, 1000, Long.MAX_VALUE)).isEqualTo(seconds);
+        assertThat(secondsUntilDue(1L << 30, 1000, Long.MAX_VALUE)).isEqualTo(5 * seconds);
+        assertThat(secondsUntilDue(1L << 30, 1000, 30)).as("writes end early").isEqualTo(seconds);
+        assertThat(secondsUntilDue(1L << 30, 1000, 99)).as("writes end later").isEqualTo(102);
+        assertThat(secondsUntilDue(100 << 20, 1 << 20, Long.MAX_VALUE))
+                .as("the log outgrows the rows")
+                .isEqualTo(101);
+        assertThat(secondsUntilDue(1L << 30, 2 << 20, Long.MAX_VALUE))
+                .as("the log reaches its size")
+                .isEqualTo(128);
+    }
+
+    private static long secondsUntilDue(long dirtyBytes, long logBytesPerSecond, long busySeconds) {
+        CheckpointSchedule ofMinute = new CheckpointSchedule(Duration.ofMinutes(1), 256 << 20, START);
+        long second = 0;
+        while (!ofMinute.isDue(
+                logBytesPerSecond * Math.min(second, busySeconds),
+                START + Duration.ofSeconds(second).toNanos(),
+                1,
+                dirtyBytes)) {
+            second++;
+        }
+        return second;
+    }
+
     private static boolean isDue(long bytes, long afterNanos, int shards) {
         return new CheckpointSchedule(INTERVAL, Long.MAX_VALUE, START).isDue(bytes, START + afterNanos, shards);
     }
