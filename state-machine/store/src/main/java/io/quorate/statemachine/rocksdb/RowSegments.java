@@ -1,10 +1,10 @@
 package io.quorate.statemachine.rocksdb;
 
-import java.util.Queue;
-import java.util.ArrayDeque;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 

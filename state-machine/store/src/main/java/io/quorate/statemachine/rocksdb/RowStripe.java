@@ -140,7 +140,8 @@ final class RowStripe implements AutoCloseable {
         int newest = slot;
         if (inPlace && isNeeded(old, owner, write.sequence())) {
             inPlace = keepCopy(old, write, key);
-            newest = newest(owner, hash, key); // Making room may have moved it, or evicted it after the snapshot's close.
+            newest = newest(
+                    owner, hash, key); // Making room may have moved it, or evicted it after the snapshot's close.
         }
         if (inPlace && newest >= 0) {
             rowIn(newest).writeValue(value, write.sequence(), until, wasRead, rows.scratch());
@@ -163,7 +164,8 @@ final class RowStripe implements AutoCloseable {
         long from = row.from();
         long until = Math.min(row.until(), write.sequence());
         int unused = unusedVersion(owner, hash, key, size);
-        int location = unused < 0 ? rows.allocateCopy(owner, hash, size) : rows.index().location(unused);
+        int location =
+                unused < 0 ? rows.allocateCopy(owner, hash, size) : rows.index().location(unused);
         if (location == RowIndex.NONE) {
             return false;
         }

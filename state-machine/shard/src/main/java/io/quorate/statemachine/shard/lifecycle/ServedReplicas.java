@@ -276,8 +276,11 @@ public final class ServedReplicas {
         replicas().forEach(ManagedShard::close);
         ClosingGroups.awaitAnswers(all().stream().map(Served::shard).toList());
         checkpointTimeout.ifPresent(timeout -> {
-            long dirtyBytes = all().stream().mapToLong(hosted -> hosted.driver().state().upkeep().dirtyBytes()).sum();
-            long deadline = System.nanoTime() + ClosingGroups.checkpointTime(timeout, dirtyBytes).toNanos();
+            long dirtyBytes = all().stream()
+                    .mapToLong(hosted -> hosted.driver().state().upkeep().dirtyBytes())
+                    .sum();
+            long deadline = System.nanoTime()
+                    + ClosingGroups.checkpointTime(timeout, dirtyBytes).toNanos();
             ThreadFactory writers = threads.tasks(self.node() + "-final-checkpoint", Stop.INTERRUPT);
             Executor writer = task -> writers.newThread(task).start();
             for (Served hosted : all()) {

@@ -15,13 +15,10 @@ import io.quorate.statemachine.shard.read.PrimaryWatch;
 import io.quorate.statemachine.shard.read.ShardReads;
 import io.quorate.statemachine.shard.standby.LogShipping;
 import io.quorate.statemachine.shard.standby.ReplicaFencing;
-import io.quorate.statemachine.shard.write.OutcomeLogging;
 import io.quorate.statemachine.shard.write.RetentionLimit;
 import io.quorate.statemachine.shard.write.ShardAppends;
 import io.quorate.statemachine.shard.write.ShardTime;
-import io.quorate.statemachine.shard.write.StepLogging;
 import io.quorate.statemachine.shard.write.SystemAppends;
-import io.quorate.statemachine.shard.write.TimerFiring;
 import io.quorate.statemachine.shard.write.VersionAgreement;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateStoreException;
@@ -139,7 +136,8 @@ final class ShardReplica implements ManagedShard, GroupEvents {
         this.agreement = new VersionAgreement(context);
         this.gate = shared.gates().apply(this);
         this.ticks = new ReplicaTicks(context, appends, reads, this::leadership);
-        this.report = new ReplicaReport(context, committed, ticks.timers(), () -> readyEpoch().isPresent());
+        this.report = new ReplicaReport(
+                context, committed, ticks.timers(), () -> readyEpoch().isPresent());
     }
 
     private OptionalLong readyEpoch() {
@@ -380,7 +378,9 @@ final class ShardReplica implements ManagedShard, GroupEvents {
 
     /** Returns the status if only an event can give this replica work: it is healthy, nothing waits, and it has no periodic duty. */
     Optional<LogStatus> idleStatus() {
-        if (PeriodicDuties.exist(state) || ticks.hasDeadlines() || gate.refusal().isPresent()) {
+        if (PeriodicDuties.exist(state)
+                || ticks.hasDeadlines()
+                || gate.refusal().isPresent()) {
             return Optional.empty();
         }
         LogProgress progress = group.progress();
