@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -61,7 +60,7 @@ public final class BatchSequencer {
     private Function<LogRecord, Optional<Rejected>> foreignKeys = record -> Optional.empty();
     private Function<LogEntry, ApplyResult> keyChanges = entry -> ApplyResult.refusal("this log keeps no keys");
     private Function<ResultErasure, Optional<ResultErasure>> answerErasure = step -> Optional.empty();
-    private LongConsumer keyLifetime = millis -> {};
+    private IdempotencyLifetime.Keys keyLifetime = (lifetime, nowMillis) -> false;
     private boolean inheriting;
     private Consumer<ShippedEntries> beforeShipped = shipped -> {};
     private long repeatedBytes;
@@ -106,8 +105,8 @@ public final class BatchSequencer {
         answerErasure = erasure;
     }
 
-    /** Sets what stores a new {@link IdempotencyLifetime}, in milliseconds. */
-    public void setKeyLifetimeWith(LongConsumer lifetime) {
+    /** Sets what stores a new {@link IdempotencyLifetime}. */
+    public void setKeyLifetimeWith(IdempotencyLifetime.Keys lifetime) {
         keyLifetime = lifetime;
     }
 
@@ -441,8 +440,7 @@ public final class BatchSequencer {
             return ApplyResult.refusal(
                     "a lifetime of idempotency keys needs feature level " + VersionSupport.SAFE_DEFAULTS);
         }
-        keyLifetime.accept(lifetime.value().toMillis());
-        return ApplyResult.OK;
+        return keyLifetime.change(lifetime, clusterTimeMillis) ? IdempotencyLifetime.MORE_EXPIRED : ApplyResult.OK;
     }
 
     /** A restore of an older copy gets its numbering and the feature level for that in one entry. */

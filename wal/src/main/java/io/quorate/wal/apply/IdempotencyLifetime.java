@@ -2,6 +2,7 @@ package io.quorate.wal.apply;
 
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
@@ -11,11 +12,21 @@ import java.time.Duration;
  * How long a shard keeps each idempotency key, in cluster time. A change needs feature level 14.
  *
  * <p>A change is an entry of kind {@link EntryKind#KEYS}, which the readers of every release pass over. The payload is big-endian: u8 0xfd,
- * u8 version 1, and the milliseconds as u64.
+ * u8 version 1, and the milliseconds as u64. Each such entry also deletes some expired keys, because a disk that they have filled takes no
+ * command that would do so.
  */
 public record IdempotencyLifetime(Duration value) {
     /** The lifetime of a shard that has not chosen one. */
     public static final Duration DEFAULT = Duration.ofHours(24);
+
+    /** The result of a change after which expired keys remain. A repeat of the change deletes further ones. */
+    public static final ApplyResult MORE_EXPIRED = ApplyResult.of(Bytes.utf8("more"));
+
+    /** The keys of a shard. */
+    public interface Keys {
+        /** Stores a lifetime, deletes some of the keys that have expired by it, and returns true if more remain. */
+        boolean change(IdempotencyLifetime lifetime, long nowMillis);
+    }
 
     private static final Duration LEAST = Duration.ofMinutes(1);
     private static final Duration MOST = Duration.ofDays(90);

@@ -184,9 +184,8 @@ public final class Bytes implements Comparable<Bytes> {
     public int hashCode() {
         int hash = 1;
         int i = offset;
-        for (;
-                i + 4 <= offset + length;
-                i += 4) { // The same sum as below, with a quarter of the dependent multiplications.
+        // This is the same sum as below, with a quarter of the dependent multiplications.
+        for (; i + 4 <= offset + length; i += 4) {
             hash = 923_521 * hash + 29_791 * array[i] + 961 * array[i + 1] + 31 * array[i + 2] + array[i + 3];
         }
         for (; i < offset + length; i++) {

@@ -71,7 +71,8 @@ class BatchSequencerTest {
     @Test
     void takesALifetimeOfIdempotencyKeysInItsStoredFormFromLevel14() {
         List<Long> lifetimes = new ArrayList<>();
-        sequencer.setKeyLifetimeWith(lifetimes::add);
+        sequencer.setKeyLifetimeWith(
+                (lifetime, now) -> !lifetimes.add(lifetime.value().toMillis()));
         LogRecord minute = new IdempotencyLifetime(Duration.ofMinutes(1)).record();
         assertThat(HexFormat.of().formatHex(minute.payload().toArray())).isEqualTo("fd01000000000000ea60");
 

@@ -6,10 +6,14 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.apply.IdempotencyLifetime;
+import io.quorate.wal.log.AppendOutcome;
 import java.time.Duration;
 
 /** Reads and changes the lifetime of a shard's idempotency keys, on its leader. Blocking. */
 final class IdempotencyOperations {
+    /** These delete about a million keys, whose tombstones fit into the reserve of a full disk. */
+    private static final int MAX_ENTRIES = 64;
+
     private IdempotencyOperations() {}
 
     static LogOps.Lifetime lifetime(ManagedShard shard, Duration timeout) {
@@ -35,8 +39,21 @@ final class IdempotencyOperations {
                     AdminError.REFUSED,
                     "shard " + request.shard() + " is a standby; set the lifetime on its primary, which ships it");
         }
-        VersionOperations.committed(
-                shard.setIdempotencyLifetime(lifetime, timeout).join(), "the lifetime of idempotency keys was set");
+        long deadline = System.nanoTime() + timeout.toNanos() / 2;
+        AppendOutcome outcome = shard.setIdempotencyLifetime(lifetime, timeout).join();
+        VersionOperations.committed(outcome, "the lifetime of idempotency keys was set");
+        // The lifetime is set by now. What the repeats do not delete is left to later commands.
+        for (int entries = 1;
+                entries < MAX_ENTRIES && hasMoreExpired(outcome) && deadline - System.nanoTime() > 0;
+                entries++) {
+            outcome =
+                    shard.setIdempotencyLifetime(lifetime, timeout.dividedBy(4)).join();
+        }
         return request;
+    }
+
+    private static boolean hasMoreExpired(AppendOutcome outcome) {
+        return outcome instanceof AppendOutcome.Committed done
+                && done.result().equals(IdempotencyLifetime.MORE_EXPIRED);
     }
 }

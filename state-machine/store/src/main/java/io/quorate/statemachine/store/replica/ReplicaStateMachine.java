@@ -165,7 +165,7 @@ public final class ReplicaStateMachine {
         wallClock = new StoredWallClock(store, system);
         answers = new StoredAnswers(store, system);
         sequencer.eraseAnswersWith(answers::erase);
-        sequencer.setKeyLifetimeWith(answers::setLifetime);
+        sequencer.setKeyLifetimeWith(answers::changeLifetime);
         sequencer.checkKeysWith(record -> answers.admit(record, sequencer.clusterTimeMillis()));
         keys = new StoredOwnedKeys(store, system, application);
         migration = new StoredMigration(store, system, application);

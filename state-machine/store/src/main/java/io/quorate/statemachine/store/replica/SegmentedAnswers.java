@@ -44,6 +44,9 @@ final class SegmentedAnswers {
     /** It also follows after this time, so each entry of a shard whose traffic has fallen sweeps. */
     private static final long SWEEP_MILLIS = 50;
 
+    /** A change of the lifetime sweeps so many times. */
+    private static final int SWEEPS_PER_CHANGE = 64;
+
     /** Bounds the work of one step of an erasure. */
     private static final int ERASED_PER_ENTRY = 4096;
 
@@ -155,18 +158,29 @@ final class SegmentedAnswers {
 
     /** Drops the segments that have expired, and deletes some rows of dropped ones if that is due. Each entry calls it once. */
     void expire(long nowMillis, long lifetimeMillis) {
-        while (!live.isEmpty() && nowMillis - live.getFirst().lastMillis() >= lifetimeMillis) {
-            live.removeFirst();
-        }
-        if (oldest == firstLive()) {
-            return;
-        }
-        changed = true;
-        if (++entriesSinceSweep >= ENTRIES_PER_SWEEP || nowMillis - sweptMillis >= SWEEP_MILLIS) {
+        if (dropExpired(nowMillis, lifetimeMillis)
+                && (++entriesSinceSweep >= ENTRIES_PER_SWEEP || nowMillis - sweptMillis >= SWEEP_MILLIS)) {
             entriesSinceSweep = 0;
             sweptMillis = nowMillis;
             sweep();
         }
+    }
+
+    /** The same for an operator, who waits for the space. Returns true if dropped segments still have rows. */
+    boolean expireMany(long nowMillis, long lifetimeMillis) {
+        for (int i = 0; i < SWEEPS_PER_CHANGE && dropExpired(nowMillis, lifetimeMillis); i++) {
+            sweep();
+        }
+        return oldest < firstLive();
+    }
+
+    /** Returns true if there is something to sweep. */
+    private boolean dropExpired(long nowMillis, long lifetimeMillis) {
+        while (!live.isEmpty() && nowMillis - live.getFirst().lastMillis() >= lifetimeMillis) {
+            live.removeFirst();
+        }
+        changed |= oldest < firstLive();
+        return oldest < firstLive();
     }
 
     private void sweep() {

@@ -75,7 +75,7 @@ public final class StoreEntryApplier implements EntryApplier {
         this.keys = new StoredOwnedKeys(store, system, application);
         this.migration = new StoredMigration(store, system, application);
         sequencer.eraseAnswersWith(answers::erase);
-        sequencer.setKeyLifetimeWith(answers::setLifetime);
+        sequencer.setKeyLifetimeWith(answers::changeLifetime);
         sequencer.ownKeysWith(
                 keys::objection,
                 entry -> StoredMigration.isStep(entry.record()) ? migration.apply(entry) : keys.apply(entry));

@@ -3,6 +3,7 @@ package io.quorate.statemachine.store.replica;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.wal.apply.IdempotencyLifetime;
 import io.quorate.wal.apply.ResultErasure;
 import io.quorate.wal.apply.SystemState;
 import io.quorate.wal.codec.Encoder;
@@ -108,6 +109,12 @@ final class StoredAnswers {
         }
         lifetimeMillis = millis;
         batch.put(Keyspace.SYSTEM, LIFETIME, new Encoder().u64(millis).toBytes());
+    }
+
+    /** As {@link IdempotencyLifetime.Keys#change}. */
+    boolean changeLifetime(IdempotencyLifetime lifetime, long nowMillis) {
+        setLifetime(lifetime.value().toMillis());
+        return segmented.expireMany(nowMillis, lifetimeMillis);
     }
 
     private boolean hasLimit() {

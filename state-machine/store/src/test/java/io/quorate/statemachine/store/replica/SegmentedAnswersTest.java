@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.store.AnswerKeys;
+import io.quorate.wal.apply.IdempotencyLifetime;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;
@@ -18,6 +19,7 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -151,6 +153,21 @@ class SegmentedAnswersTest {
         assertThat(segmentRows()).isEqualTo(2001 - 512);
         pass(1000, DAY);
         assertThat(segmentRows()).isEqualTo(1001);
+    }
+
+    @Test
+    void aShorterLifetimeDeletesExpiredRowsWithoutAnyCommand() {
+        appendAll("old-", 20_000, 0, ApplyResult.OK);
+        appendAll("young-", 10, DAY / 2, ApplyResult.OK);
+        IdempotencyLifetime hour = new IdempotencyLifetime(Duration.ofHours(1));
+
+        assertThat(replica.answers().changeLifetime(hour, DAY / 2)).isTrue();
+        assertThat(segmentRows()).isEqualTo(20_010 - 16_384);
+        replica.restart();
+        assertThat(replica.answers().changeLifetime(hour, DAY / 2)).isFalse();
+
+        assertThat(segmentRows()).isEqualTo(10);
+        assertThat(append("young-0", DAY / 2)).isEqualTo(committed(20_001));
     }
 
     @Test
