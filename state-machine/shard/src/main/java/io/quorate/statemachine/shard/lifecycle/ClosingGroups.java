@@ -31,8 +31,8 @@ public final class ClosingGroups {
     /** For the checkpoints of all replicas of a stopping node. With the drain and {@link #ANSWERS}, it fits a grace period of 30 s. */
     public static final Duration CHECKPOINTS = Duration.ofSeconds(10);
 
-    /** A small machine writes dirty rows at about this rate. */
-    private static final long DIRTY_BYTES_PER_SECOND = 50 << 20;
+    /** Those checkpoints get this much more time for each MiB of dirty rows, which is about what a small machine needs. */
+    private static final Duration TIME_PER_DIRTY_MIB = Duration.ofMillis(20);
 
     /** A leader without a majority gives up before, and a healthy one has answered before. */
     private static final Duration ANSWERS = Duration.ofSeconds(5);
@@ -101,6 +101,6 @@ public final class ClosingGroups {
 
     /** Returns the time for a stopping node's checkpoints, which must first write the dirty rows of all its stores. */
     static Duration checkpointTime(Duration timeout, long dirtyBytes) {
-        return timeout.plusSeconds(dirtyBytes / DIRTY_BYTES_PER_SECOND);
+        return timeout.plus(TIME_PER_DIRTY_MIB.multipliedBy(dirtyBytes >> 20));
     }
 }
