@@ -21,9 +21,9 @@ class PlantedAnswerBugsTest {
 
     @ParameterizedTest(name = "{1}")
     @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
-            StoredAnswers # timeMillis() < lifetimeMillis # timeMillis() <= lifetimeMillis
+            StoredAnswers # timeMillis() < expiredAge(nowMillis) # timeMillis() <= expiredAge(nowMillis)
             StoredAnswers # first = serial.find(key.get()); # ;
-            StoredAnswers # results.dropOldest(nowMillis - lifetimeMillis); # results.dropOldest(nowMillis - lifetimeMillis / 2);
+            StoredAnswers # results.dropOldest(nowMillis - age); # results.dropOldest(nowMillis - age / 2);
             SegmentedAnswers # live.getFirst().lastMillis() # live.getFirst().firstMillis()
             SegmentedAnswers # segment >= firstLive(); # segment > firstLive();
             SegmentedAnswers # sweptMillis = in.u64(); # sweptMillis = in.u64() + Integer.MAX_VALUE;

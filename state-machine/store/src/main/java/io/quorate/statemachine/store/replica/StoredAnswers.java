@@ -22,8 +22,8 @@ import java.util.function.IntSupplier;
 /**
  * The answers to appends with an idempotency key, as rows of {@link Keyspace#SYSTEM}, so that every copy of the state has them and they
  * take no heap. From feature level 14, they are {@link SegmentedAnswers}, and no key is forgotten within its lifetime. The row
- * "answers2/lifetime" has that time in milliseconds as u64, if the shard has chosen one. Lower levels write {@link SerialAnswers}, which
- * have a limit.
+ * "answers2/lifetime" has that time in milliseconds as u64, if the shard has chosen one, and then as u64 the cluster time before which
+ * earlier lifetimes have forgotten all keys. Lower levels write {@link SerialAnswers}, which have a limit.
  *
  * <p>After each entry the rows depend only on the entries so far, so a standby has those of its primary. An instance is owned by the thread
  * that applies.
@@ -38,6 +38,9 @@ final class StoredAnswers {
     /** Bounds the work of one step of an erasure. */
     private static final int ERASED_RESULTS_PER_ENTRY = 1024;
 
+    /** A change of the lifetime drops so many results, and so many keys from below feature level 14. */
+    private static final int EXPIRED_PER_CHANGE = 16_384;
+
     private static final Bytes LIFETIME = Bytes.utf8("answers2/lifetime");
 
     private final long maxBytes;
@@ -47,6 +50,8 @@ final class StoredAnswers {
     private final StoredResults results;
     private StateBatch batch;
     private long lifetimeMillis = SerialAnswers.LONGEST_MILLIS;
+    /** Keys from before this cluster time stay forgotten, even if their rows outlast a change to a longer lifetime. */
+    private long knownSinceMillis;
 
     /** Whether a refusal of the entry that is being applied leaves its key unused. */
     private boolean refusalPasses;
@@ -69,7 +74,10 @@ final class StoredAnswers {
         this.serial = new SerialAnswers(store, partial, maxBytes);
         this.segmented = new SegmentedAnswers(store, partial);
         this.results = new StoredResults(store, partial, maxBytes);
-        store.view(Keyspace.SYSTEM).get(LIFETIME).ifPresent(row -> lifetimeMillis = row.longAt(0));
+        store.view(Keyspace.SYSTEM).get(LIFETIME).ifPresent(row -> {
+            lifetimeMillis = row.longAt(0);
+            knownSinceMillis = row.longAt(Long.BYTES);
+        });
     }
 
     /** Returns an instance only for {@link #admit}. It always has room, so it changes nothing. */
@@ -108,13 +116,25 @@ final class StoredAnswers {
             throw new IllegalArgumentException("lifetime <= 0: " + millis);
         }
         lifetimeMillis = millis;
-        batch.put(Keyspace.SYSTEM, LIFETIME, new Encoder().u64(millis).toBytes());
+        batch.put(Keyspace.SYSTEM, LIFETIME, new Encoder().u64(millis).u64(knownSinceMillis).toBytes());
     }
 
     /** As {@link IdempotencyLifetime.Keys#change}. */
     boolean changeLifetime(IdempotencyLifetime lifetime, long nowMillis) {
+        knownSinceMillis = Math.max(knownSinceMillis, nowMillis - lifetimeMillis + 1);
         setLifetime(lifetime.value().toMillis());
-        return segmented.expireMany(nowMillis, lifetimeMillis);
+        long age = expiredAge(nowMillis);
+        int dropped = 0;
+        while (dropped < EXPIRED_PER_CHANGE && serial.dropOldest(nowMillis, age)) {
+            dropped++;
+        }
+        boolean moreResults = results.dropUpTo(nowMillis - age, EXPIRED_PER_CHANGE);
+        return segmented.expireMany(nowMillis, age) || moreResults || dropped == EXPIRED_PER_CHANGE;
+    }
+
+    /** Returns the age from which a key is forgotten. */
+    private long expiredAge(long nowMillis) {
+        return Math.min(lifetimeMillis, nowMillis - knownSinceMillis + 1);
     }
 
     private boolean hasLimit() {
@@ -141,7 +161,7 @@ final class StoredAnswers {
         if (first.isEmpty()) {
             first = serial.find(key.get());
         }
-        if (first.isPresent() && nowMillis - first.get().timeMillis() < lifetimeMillis) {
+        if (first.isPresent() && nowMillis - first.get().timeMillis() < expiredAge(nowMillis)) {
             return Optional.of(first.get().outcomeOf(record, results));
         }
         if (hasLimit() && !serial.makeRoom(nowMillis)) {
@@ -189,10 +209,11 @@ final class StoredAnswers {
         if (limited) {
             serial.makeRoom(nowMillis);
         }
+        long age = expiredAge(nowMillis);
         for (int i = 0; i < EXPIRED_PER_ENTRY; i++) {
-            serial.dropOldest(nowMillis, lifetimeMillis);
-            results.dropOldest(nowMillis - lifetimeMillis);
+            serial.dropOldest(nowMillis, age);
+            results.dropOldest(nowMillis - age);
         }
-        segmented.expire(nowMillis, lifetimeMillis);
+        segmented.expire(nowMillis, age);
     }
 }

@@ -93,7 +93,7 @@ class SegmentedAnswersTest {
                         "616e737765727332=" + "00000000" + "00000002" + "0000000000000000" + "00" + "0000"
                                 + "000000000000000700000000000000070000000000000081"
                                 + "0000000000000012000000000000001200000000000000c0",
-                        "616e7377657273322f6c69666574696d65=0000000000000050",
+                        "616e7377657273322f6c69666574696d65=0000000000000050" + "0000000000000000",
                         "fffffffffe3e23e8160039594a33894f6564e1b134=00000000000000120000000000000002" + command
                                 + "0d6e",
                         "ffffffffffca978112ca1bbdcafac231b39a23dc4d=00000000000000070000000000000001" + command
@@ -168,6 +168,32 @@ class SegmentedAnswersTest {
 
         assertThat(segmentRows()).isEqualTo(10);
         assertThat(append("young-0", DAY / 2)).isEqualTo(committed(20_001));
+    }
+
+    @Test
+    void aShorterLifetimeAlsoDeletesLargeResultsAndTheKeysOfAnEarlierLevel() {
+        ApplyResult large = ApplyResult.of(Bytes.wrap(new byte[1000]));
+        replica.setLevel(VersionSupport.SERVICES);
+        appendAll("old-", 100, 0, ApplyResult.OK);
+        replica.setLevel(VersionSupport.SAFE_DEFAULTS);
+        appendAll("large-", 100, 0, large);
+
+        assertThat(replica.answers().changeLifetime(new IdempotencyLifetime(Duration.ofHours(1)), DAY / 2))
+                .isFalse();
+
+        assertThat(replica.answers().bytes()).isZero();
+        assertThat(replica.rows()).as("the rows of counts and settings").hasSize(4);
+    }
+
+    @Test
+    void aLongerLifetimeBringsNoForgottenKeyBack() {
+        append("forgotten", 0);
+        append("known", 1);
+        replica.answers().changeLifetime(new IdempotencyLifetime(Duration.ofDays(7)), DAY);
+        replica.restart();
+
+        assertThat(append("known", 2 * DAY)).isEqualTo(committed(2));
+        assertThat(append("forgotten", 2 * DAY)).isEqualTo(committed(3));
     }
 
     @Test
