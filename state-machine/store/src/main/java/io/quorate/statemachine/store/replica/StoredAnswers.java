@@ -116,7 +116,10 @@ final class StoredAnswers {
             throw new IllegalArgumentException("lifetime <= 0: " + millis);
         }
         lifetimeMillis = millis;
-        batch.put(Keyspace.SYSTEM, LIFETIME, new Encoder().u64(millis).u64(knownSinceMillis).toBytes());
+        batch.put(
+                Keyspace.SYSTEM,
+                LIFETIME,
+                new Encoder().u64(millis).u64(knownSinceMillis).toBytes());
     }
 
     /** As {@link IdempotencyLifetime.Keys#change}. */
