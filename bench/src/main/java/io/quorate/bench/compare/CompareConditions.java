@@ -34,7 +34,7 @@ public final class CompareConditions {
         conditions.addAll(ofOptionalPhases(plan));
         conditions.add(text(
                 "Gaps: the longest time between two acknowledgements in a round, with a write every millisecond. Kills are at least %.0f s"
-                        + " apart, whether or not the restarted server has caught up, so a gap can include the rest of its start.",
+                        + " apart, and each waits until the restarted server has caught up.",
                 plan.killIntervalMillis() / 1e3));
         conditions.add(text(
                 "Election timeouts: Quorate's preset has %d to %d ms, and its followers also react to a broken connection. SOFAJRaft and"

@@ -29,8 +29,6 @@ public record FailoverBenchmark(
     private static final int OUTSTANDING = 4096;
     private static final int KEYS = 10_000;
     /** Asking all nodes for their status is a load of its own; gaps are not timed by it. */
-    private static final Duration POLL = Duration.ofMillis(200);
-
     public FailoverBenchmark {
         if (rounds < 1 || rounds > 10_000) {
             throw new IllegalArgumentException("rounds not in 1..10000: " + rounds);
@@ -60,7 +58,7 @@ public record FailoverBenchmark(
     }
 
     private double round(OneShardCluster cluster, LeaderChanges changes) throws IOException, InterruptedException {
-        changes.await("all voters to catch up", POLL, cluster::hasCaughtUp);
+        changes.awaitCatchUp();
         changes.pause(calm);
         NodeProcesses nodes = cluster.nodes();
         int leader = cluster.leader() + 1;

@@ -17,13 +17,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/**
- * Transfers leadership and kills leaders of any system, while a client writes every millisecond. Its own rounds do not wait for a
- * restarted server to catch up; those of {@link FailoverBenchmark} do.
- */
+/** Transfers leadership and kills leaders of any system, while a client writes every millisecond. */
 public final class LeaderChanges implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final Duration BEFORE_TRANSFER = Duration.ofMillis(800);
+    private static final Duration CATCH_UP_POLL = Duration.ofMillis(200);
     private static final Duration AFTER_CHANGE = Duration.ofMillis(200);
 
     private final KeyValueCluster cluster;
@@ -73,7 +71,7 @@ public final class LeaderChanges implements AutoCloseable {
         return Gaps.of(gaps, missed + writer.failed() - failedBefore);
     }
 
-    /** Restarts each killed leader once writes succeed again. A round lasts for the interval, so it covers that server's return. */
+    /** Restarts each killed leader once writes succeed again. A round lasts for the interval, and until that server has caught up. */
     public Gaps kills(int rounds, Duration interval) throws IOException, InterruptedException {
         List<Double> gaps = new ArrayList<>();
         long failedBefore = writer.failed();
@@ -84,6 +82,7 @@ public final class LeaderChanges implements AutoCloseable {
             disturb(leader::kill);
             processes.restart(leader.name());
             clock.sleepUntil(end);
+            awaitCatchUp();
             gaps.add(gapMillis());
         }
         return Gaps.of(gaps, writer.failed() - failedBefore);
@@ -113,7 +112,11 @@ public final class LeaderChanges implements AutoCloseable {
         pause(AFTER_CHANGE);
     }
 
-    void await(String what, Duration poll, BooleanSupplier condition) throws InterruptedException {
+    void awaitCatchUp() throws InterruptedException {
+        await("all servers to catch up", CATCH_UP_POLL, cluster::hasCaughtUp);
+    }
+
+    private void await(String what, Duration poll, BooleanSupplier condition) throws InterruptedException {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - start > TIMEOUT.toNanos()) {

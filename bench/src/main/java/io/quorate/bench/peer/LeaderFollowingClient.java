@@ -24,6 +24,7 @@ final class LeaderFollowingClient<E extends PeerEndpoint> implements KeyValueClu
     private static final Logger log = LoggerFactory.getLogger(LeaderFollowingClient.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final long POLL_MILLIS = 2;
+    private static final long READ_SECONDS = 5;
 
     private final List<E> servers;
     private final ScheduledExecutorService timer =
@@ -111,6 +112,19 @@ final class LeaderFollowingClient<E extends PeerEndpoint> implements KeyValueClu
             log.warn("the transfer failed: {}", e.getMessage());
         }
         leader();
+    }
+
+    /** A follower answers a linearizable read only once it has applied what was committed before. */
+    @Override
+    public boolean hasCaughtUp() {
+        return servers.stream()
+                .allMatch(server -> server.confirmLeader()
+                        .handle((leads, follows) ->
+                                server.get(0)) // The first call also ends a pause between reconnections.
+                        .thenCompose(read -> read)
+                        .orTimeout(READ_SECONDS, TimeUnit.SECONDS)
+                        .handle((value, failure) -> failure == null)
+                        .join());
     }
 
     @Override

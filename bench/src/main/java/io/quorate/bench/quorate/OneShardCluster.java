@@ -117,6 +117,7 @@ public final class OneShardCluster implements KeyValueCluster {
         return nodes;
     }
 
+    @Override
     public boolean hasCaughtUp() {
         try {
             long wanted = admin.typed().leader(SHARD).appliedLsn() - CLOSE_ENTRIES;

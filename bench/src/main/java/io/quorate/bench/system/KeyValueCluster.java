@@ -10,6 +10,9 @@ public interface KeyValueCluster extends KeyValueTarget, AutoCloseable {
     /** Asks the leader to hand over to a server, and returns when that has succeeded or failed; {@link #leader} tells which. */
     void transferTo(int server);
 
+    /** Returns true if every server answers, and has the recent writes. It may wait for some seconds. */
+    boolean hasCaughtUp();
+
     /** Closes the client. The processes belong to the caller. */
     @Override
     void close();
