@@ -8,6 +8,7 @@ import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.raft.ApplicationCatalog;
+import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,7 +20,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A short life of a cluster in one process: three nodes, the commands that are used most, a change of leader by hand and one by the
+ * A short life of a cluster in one process: three nodes, the commands that are used most, calls of a table, a change of leader by hand and one by the
  * end of a node. A JVM that archives its classes at exit (CDS) has then those of leaders, followers, clients and commands.
  */
 public final class Rehearsal {
@@ -77,6 +78,10 @@ public final class Rehearsal {
             quorate("leader", "transfer", "r", "n2");
             quorate("leader", "transfer", "r", "n3");
             quorate("snapshot", "take", "r");
+            quorate("shards", "create", "t", "--nodes", "n1,n2,n3", "--application", "counters");
+            quorate("leader", "transfer", "t", "n1");
+            report("calling a table");
+            new CounterCalls(new ShardId("t"), addresses.get(0), addresses.get(NODES)).run();
             quorate("kv", "put", "r", "key", "another", "--concern", "all");
             nodes.remove(NODES - 1).close();
             quorate("kv", "put", "r", "key", "a third");
@@ -103,7 +108,8 @@ public final class Rehearsal {
                 "node: n" + node + "\nlisten: " + addresses.get(node - 1) + "\nhttp: " + addresses.get(NODES + node - 1)
                         + "\ndataDirectory: n" + node + "-data\ndrain: 1s\n");
         nodes.add(NodeDaemon.start(
-                ConfigFile.read(file), ApplicationCatalog.of(List.of(KvApplication::new, LogApplication::new))));
+                ConfigFile.read(file),
+                ApplicationCatalog.of(List.of(KvApplication::new, LogApplication::new, Counters::new))));
     }
 
     private void quorate(String... command) {
