@@ -12,6 +12,7 @@ public final class RatisThreads {
 
     private static final String APPLYING = "StateMachineUpdater";
     private static final String CAMPAIGNING = "-LeaderElection";
+    private static final String WRITING = "SegmentedRaftLogWorker";
     private static final String FOLLOWING = "FollowerState";
 
     /** Ratis appends the simple name of each of these classes to the name of its thread, in {@code generateUnifiedName}. */
@@ -49,6 +50,11 @@ public final class RatisThreads {
     /** Returns true on the thread that waits for a follower's election timeout. Ratis interrupts it when that role ends. */
     static boolean isTimingAFollower() {
         return Thread.currentThread().getName().endsWith(FOLLOWING);
+    }
+
+    /** Returns true on the thread that writes a log. If Ratis gave it another name, replies would only take a further thread. */
+    static boolean isWritingLog() {
+        return Thread.currentThread().getName().contains(WRITING);
     }
 
     /** Returns true on the thread of an election, and on those that ask for its votes. */

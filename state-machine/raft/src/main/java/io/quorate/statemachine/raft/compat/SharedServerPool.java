@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
  * One group's view of a pool that all groups share. It replaces the group's own server pool, whose threads never end. Ratis shuts it down
@@ -33,8 +34,24 @@ public final class SharedServerPool extends AbstractExecutorService {
      */
     public static void install(RaftServer.Division division, Executor shared) {
         ExecutorService own = (ExecutorService) POOL.get(division);
-        POOL.set(division, new SharedServerPool(shared));
+        POOL.set(division, new SharedServerPool(task -> runOrHandOver(task, division, shared)));
         own.shutdown();
+    }
+
+    /**
+     * The log's writer sends a follower's reply itself if it has nothing left to write. Otherwise the reply might wait for the log's lock,
+     * whose holder waits for room in the writer's queue.
+     */
+    static void runOrHandOver(Runnable task, RaftServer.Division division, Executor shared) {
+        if (RatisThreads.isWritingLog() && isFlushed(division.getRaftLog())) {
+            task.run();
+        } else {
+            shared.execute(task);
+        }
+    }
+
+    private static boolean isFlushed(RaftLog log) {
+        return log.isOpened() && log.getFlushIndex() == log.getNextIndex() - 1;
     }
 
     @Override
