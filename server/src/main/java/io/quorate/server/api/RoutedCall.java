@@ -7,15 +7,16 @@ import io.quorate.server.http.HttpRoute;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.kv.KvQuery;
+import io.quorate.statemachine.route.RouteRetry;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.RejectReason;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -39,14 +40,12 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
     private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long RETRY_MILLIS = 100;
 
-    /** The refusals of a shard that may be handing its keys over. */
-    private static final Set<String> HANDING_OVER = Set.of("STANDBY", "UNKNOWN_SHARD");
-
-    /** The refusals that a newer route may cure. */
-    private static final Set<String> OUTDATED = Set.of("WRONG_SHARD", UNROUTED_KEY, CROSS_SHARD, ROUTE_CHANGED);
-
-    /** The refusals of a shard that does not know a write which may only be a repeat. */
-    private static final Set<String> NO_REPEAT = Set.of("STALE_EPOCH", "WRONG_SHARD");
+    /** The codes that {@link RouteRetry} judges. The node's own findings about a route count as a shard's refusal of the keys. */
+    private static final Map<String, RejectReason> REASONS = Stream.concat(
+                    Stream.of(RejectReason.values()).map(reason -> Map.entry(reason.name(), reason)),
+                    Stream.of(UNROUTED_KEY, CROSS_SHARD, ROUTE_CHANGED)
+                            .map(code -> Map.entry(code, RejectReason.WRONG_SHARD)))
+            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
     /** Answers a request by one version of its route. It must not block. */
     interface Attempt extends Function<RoutedCall, CompletableFuture<HttpReply>> {}
@@ -96,7 +95,7 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
                         first.isGossip() ? CompletableFuture.failedFuture(refusal) : send.apply(first.onlyForRepeats()))
                 .exceptionally(failure -> {
                     RuntimeException cause = ApiErrors.translate(failure);
-                    throw cause instanceof HttpProblem problem && NO_REPEAT.contains(problem.code()) ? refusal : cause;
+                    throw retryAfter(cause, true) == RouteRetry.DIVIDED ? refusal : cause;
                 });
     }
 
@@ -170,18 +169,25 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
     private CompletableFuture<HttpReply> run(Attempt attempt, long deadlineNanos) {
         return CompletableFuture.completedFuture(this).thenCompose(attempt).exceptionallyCompose(failure -> {
             RuntimeException cause = ApiErrors.translate(failure);
-            if (cause instanceof HttpProblem refusal
-                    && !refusal.isIndeterminate()
-                    && (HANDING_OVER.contains(refusal.code()) || OUTDATED.contains(refusal.code()))) {
-                return retry(attempt, refusal, deadlineNanos);
+            RouteRetry retry = retryAfter(cause, false);
+            if (retry != RouteRetry.NONE && cause instanceof HttpProblem refusal) {
+                return retry(attempt, refusal, retry == RouteRetry.AFTER_HAND_OVER, deadlineNanos);
             }
             return CompletableFuture.failedFuture(cause);
         });
     }
 
+    private static RouteRetry retryAfter(RuntimeException failure, boolean onlyAsRepeat) {
+        return failure instanceof HttpProblem refusal
+                        && !refusal.isIndeterminate()
+                        && REASONS.containsKey(refusal.code())
+                ? RouteRetry.after(REASONS.get(refusal.code()), onlyAsRepeat)
+                : RouteRetry.NONE;
+    }
+
     /** The same route is tried again too, because a split that is aborted leaves it as it was, and needs no metadata to resume writes. */
-    private CompletableFuture<HttpReply> retry(Attempt attempt, HttpProblem refusal, long deadlineNanos) {
-        boolean waits = HANDING_OVER.contains(refusal.code());
+    private CompletableFuture<HttpReply> retry(
+            Attempt attempt, HttpProblem refusal, boolean waits, long deadlineNanos) {
         if (System.nanoTime() - deadlineNanos >= 0) {
             throw new HttpProblem(
                     503, refusal.code(), "route " + name + " leads to no other shard yet: " + refusal.getMessage());

@@ -3,6 +3,7 @@ package io.quorate.statemachine.client;
 import io.quorate.statemachine.client.core.AppendOrder;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
@@ -22,7 +23,7 @@ public final class ClientWorkers {
     }
 
     /**
-     * Returns a handle whose futures complete on the client's event loop. Their callbacks must never block, so the application must get
+     * Returns a handle whose futures complete in a turn of the client, which is mostly on its event loop. Their callbacks must never block, so the application must get
      * them only through {@link #handOut}.
      */
     public static ShardClient direct(QuorateClient client, ShardId shard) {
@@ -60,6 +61,18 @@ public final class ClientWorkers {
     /** Returns a future with the same result, whose callbacks may block. */
     public static <T> CompletableFuture<T> handOut(QuorateClient client, CompletableFuture<T> future) {
         return client.loop().handOut(future);
+    }
+
+    /** Waits for an append. An interrupt makes its outcome unknown. */
+    public static AppendOutcome awaitAppend(CompletableFuture<AppendOutcome> append) {
+        try {
+            return append.get();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return new AppendOutcome.Indeterminate("the caller was interrupted while it waited");
+        } catch (ExecutionException bug) {
+            throw new IllegalStateException("append failed other than by an outcome", bug);
+        }
     }
 
     /** Waits for a query, and throws its failure with the stack of the caller. */

@@ -79,7 +79,7 @@ record RouteRead<T>(
     private CompletableFuture<Map<ShardId, T>> repeat(Known refused, Throwable failure) {
         if (RoutedShard.unavailable(failure)
                 .map(ReadUnavailableException::reason)
-                .filter(RoutedShard.HANDING_OVER::contains)
+                .filter(reason -> RouteRetry.after(reason, false) == RouteRetry.AFTER_HAND_OVER)
                 .isEmpty()) {
             return CompletableFuture.failedFuture(failure);
         }

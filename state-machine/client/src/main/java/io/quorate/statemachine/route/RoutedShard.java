@@ -3,6 +3,7 @@ package io.quorate.statemachine.route;
 import io.quorate.statemachine.client.ClientWorkers;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.RoutedHandle;
+import io.quorate.statemachine.client.SendingThread;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.client.core.AppendOrder;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -36,12 +36,6 @@ import java.util.stream.Stream;
 record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> idempotencyKey, boolean blocking)
         implements RoutedHandle {
     private static final long SHORTEST_NANOS = 1_000_000;
-
-    /** The answers of a shard that does not know an append which was sent {@link LogRecord#ONLY_AS_REPEAT}. */
-    private static final Set<RejectReason> NO_REPEAT = Set.of(RejectReason.STALE_EPOCH, RejectReason.WRONG_SHARD);
-
-    /** The refusals of a shard that may be handing its keys over. The request was certainly not logged. */
-    static final Set<RejectReason> HANDING_OVER = Set.of(RejectReason.STANDBY, RejectReason.UNKNOWN_SHARD);
 
     /**
      * @param mayBeRepeat true if it may have been applied before a split divided its keys
@@ -150,7 +144,7 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
     public AppendOutcome appendAndWait(Bytes command) {
         router.client().requireMayWait();
         return blocking
-                ? RoutedHandle.super.appendAndWait(command)
+                ? ClientWorkers.awaitAppend(SendingThread.send(() -> append(command)))
                 : forBlockingCalls().appendAndWait(command);
     }
 
@@ -158,7 +152,7 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
     public AppendOutcome appendAndWait(Bytes command, WriteConcern concern, Duration timeout) {
         router.client().requireMayWait();
         return blocking
-                ? RoutedHandle.super.appendAndWait(command, concern, timeout)
+                ? ClientWorkers.awaitAppend(SendingThread.send(() -> append(command, concern, timeout)))
                 : forBlockingCalls().appendAndWait(command, concern, timeout);
     }
 
@@ -189,7 +183,7 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
     public QueryResult queryAndWait(Bytes query, ReadPreference preference, Duration timeout) {
         router.client().requireMayWait();
         return blocking
-                ? RoutedHandle.super.queryAndWait(query, preference, timeout)
+                ? ClientWorkers.awaitQuery(SendingThread.send(() -> query(query, preference, timeout)))
                 : forBlockingCalls().queryAndWait(query, preference, timeout);
     }
 
@@ -198,7 +192,7 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
         router.client().requireMayWait();
         return blocking
-                ? RoutedHandle.super.queryAndWait(query, consistency, preference, timeout)
+                ? ClientWorkers.awaitQuery(SendingThread.send(() -> query(query, consistency, preference, timeout)))
                 : forBlockingCalls().queryAndWait(query, consistency, preference, timeout);
     }
 
@@ -253,15 +247,13 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
                     Optional<RejectReason> refusal = failure == null
                             ? request.refusal().apply(value)
                             : unavailable(failure).map(ReadUnavailableException::reason);
-                    if (divided && refusal.filter(NO_REPEAT::contains).isPresent()) {
-                        return CompletableFuture.<T>failedFuture(router.divided(owners));
-                    }
-                    if (refusal.equals(Optional.of(RejectReason.WRONG_SHARD))) {
-                        // No hand-over is to be waited for, but the route may have changed.
-                        return sendByAnother(request, route, answer, System.nanoTime());
-                    }
-                    boolean handsOver = refusal.filter(HANDING_OVER::contains).isPresent();
-                    return handsOver ? sendByAnother(request, route, answer, request.deadlineNanos()) : answer;
+                    return switch (refusal.map(reason -> RouteRetry.after(reason, divided))
+                            .orElse(RouteRetry.NONE)) {
+                        case NONE -> answer;
+                        case IF_CHANGED -> sendByAnother(request, route, answer, System.nanoTime());
+                        case AFTER_HAND_OVER -> sendByAnother(request, route, answer, request.deadlineNanos());
+                        case DIVIDED -> CompletableFuture.<T>failedFuture(router.divided(owners));
+                    };
                 })
                 .thenCompose(Function.identity());
     }

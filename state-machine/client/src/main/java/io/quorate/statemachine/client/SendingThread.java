@@ -1,0 +1,36 @@
+package io.quorate.statemachine.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Lets a thread send its own requests, which spares the wake-up of the client's event loop. Sending may wait briefly for a lock of the
+ * engine, so an application's asynchronous call never does it.
+ */
+public final class SendingThread {
+    private static final ScopedValue<Executor> SENDER = ScopedValue.newInstance();
+
+    private SendingThread() {}
+
+    /** Runs work that never blocks. The executor sends its requests, together with all that are made until then. */
+    public static void collect(Executor sender, Runnable work) {
+        ScopedValue.where(SENDER, sender).run(work);
+    }
+
+    /** Makes a request for which this thread is about to wait, and sends it. */
+    public static <T> T send(Supplier<T> request) {
+        List<Runnable> sends = new ArrayList<>(1);
+        try {
+            return ScopedValue.where(SENDER, sends::add).call(request::get);
+        } finally {
+            sends.forEach(Runnable::run);
+        }
+    }
+
+    static Optional<Executor> current() {
+        return SENDER.isBound() ? Optional.of(SENDER.get()) : Optional.empty();
+    }
+}
