@@ -32,7 +32,7 @@ final class CallForms {
     /** @param groups those of the shards that may get such calls. A shard that was created again may have an application that checks nothing */
     record Known(CallForm form, Set<UUID> groups) {
         boolean isOf(ShardTarget shard) {
-            return groups.contains(shard.descriptor().groupId());
+            return groups.contains(shard.group());
         }
     }
 
@@ -65,8 +65,7 @@ final class CallForms {
         }
         prepared.form(name.routed())
                 .ifPresentOrElse(
-                        form -> forms.merge(
-                                name, new Known(form, Set.of(shard.descriptor().groupId())), CallForms::joined),
+                        form -> forms.merge(name, new Known(form, Set.of(shard.group())), CallForms::joined),
                         () -> forms.remove(name));
     }
 

@@ -244,7 +244,7 @@ final class ClusterGateway implements AutoCloseable {
     }
 
     private synchronized ShardTarget connect(ShardDescriptor shard) {
-        ShardTarget target = new ShardTarget(this, shard, client(shard), Optional.empty());
+        ShardTarget target = new ShardTarget(this, shard, shard.groupId(), client(shard), Optional.empty());
         targets.put(shard.shard(), target);
         return target;
     }

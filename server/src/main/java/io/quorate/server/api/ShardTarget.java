@@ -14,18 +14,18 @@ import io.quorate.topology.route.Route;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogRecord;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.UUID;
 
 /**
  * The shard that a request reaches, with a client that stays open for as long as one request may take.
  *
+ * @param group the descriptor's group id, which takes a hash to compute
  * @param route the route that led to it, unless the request named it
  */
-record ShardTarget(ClusterGateway cluster, ShardDescriptor descriptor, ShardClient client, Optional<Route> route) {
-    private static final Pattern QUOTED = Pattern.compile("^\"(.*)\"$");
-
+record ShardTarget(
+        ClusterGateway cluster, ShardDescriptor descriptor, UUID group, ShardClient client, Optional<Route> route) {
     ShardTarget through(Route taken) {
-        return new ShardTarget(cluster, descriptor, client, Optional.of(taken));
+        return new ShardTarget(cluster, descriptor, group, client, Optional.of(taken));
     }
 
     /** Returns the shard with a client that passes the request's caller on. The built-in applications and gossip shards take none. */
@@ -35,14 +35,14 @@ record ShardTarget(ClusterGateway cluster, ShardDescriptor descriptor, ShardClie
         return builtIn || isGossip()
                 ? this
                 : CallerNames.of(call.caller())
-                        .map(name ->
-                                new ShardTarget(cluster, descriptor, ClientWorkers.forwardedFor(client, name), route))
+                        .map(name -> new ShardTarget(
+                                cluster, descriptor, group, ClientWorkers.forwardedFor(client, name), route))
                         .orElse(this);
     }
 
     /** Returns the shard with a client whose writes do not follow it if it is created again, perhaps with another application. */
     ShardTarget onlyThisGroup() {
-        return new ShardTarget(cluster, descriptor, ClientWorkers.onlyIn(client, descriptor.groupId()), route);
+        return new ShardTarget(cluster, descriptor, group, ClientWorkers.onlyIn(client, group), route);
     }
 
     ShardId id() {
@@ -66,15 +66,19 @@ record ShardTarget(ClusterGateway cluster, ShardDescriptor descriptor, ShardClie
     ShardTarget withKeyOf(HttpCall call) {
         // The key may be bare or a quoted string.
         return call.header(HttpRoute.IDEMPOTENCY_KEY)
-                .map(text -> HttpProblem.validated(
-                        () -> new IdempotencyKey(QUOTED.matcher(text).replaceFirst("$1"))))
-                .map(key -> new ShardTarget(cluster, descriptor, client.idempotent(key), route))
+                .map(text -> HttpProblem.validated(() -> new IdempotencyKey(unquoted(text))))
+                .map(key -> new ShardTarget(cluster, descriptor, group, client.idempotent(key), route))
                 .orElse(this);
+    }
+
+    private static String unquoted(String text) {
+        boolean quoted = text.length() >= 2 && text.startsWith("\"") && text.endsWith("\"");
+        return quoted ? text.substring(1, text.length() - 1) : text;
     }
 
     /** Returns the shard with a client whose writes are never applied, but get the answer to their idempotency key. */
     ShardTarget onlyForRepeats() {
-        return new ShardTarget(cluster, descriptor, client.fenced(LogRecord.ONLY_AS_REPEAT), route);
+        return new ShardTarget(cluster, descriptor, group, client.fenced(LogRecord.ONLY_AS_REPEAT), route);
     }
 
     ShardTarget requireKv() {

@@ -159,17 +159,19 @@ final class Dispatcher {
         }
         String path = Objects.requireNonNullElse(request.getHttpURI().getPath(), "");
         String method = request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
-        List<String> allowed = new ArrayList<>();
         for (HttpRoute route : routes) {
-            Optional<Map<String, String>> variables = route.match(path);
-            if (variables.isPresent() && route.method().equals(method)) {
+            Optional<Map<String, String>> variables =
+                    route.method().equals(method) ? route.match(path) : Optional.empty();
+            if (variables.isPresent()) {
                 exchange.route = Optional.of(route);
                 exchange.call = Optional.of(new HttpCall(request, route, variables.get(), guard, answers));
                 return serve(exchange, exchange.call.get());
-            } else if (variables.isPresent()) {
-                allowed.add(route.method().equals("GET") ? "GET, HEAD" : route.method());
             }
         }
+        List<String> allowed = routes.stream()
+                .filter(route -> route.match(path).isPresent())
+                .map(route -> route.method().equals("GET") ? "GET, HEAD" : route.method())
+                .toList();
         if (allowed.isEmpty()) {
             throw new HttpProblem(
                     404,

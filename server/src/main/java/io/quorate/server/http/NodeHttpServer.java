@@ -117,7 +117,7 @@ public final class NodeHttpServer implements AutoCloseable {
         server.setHandler(new Handler.Abstract.NonBlocking() {
             @Override
             public boolean handle(Request request, Response response, Callback callback) {
-                dispatcher.handle(request, response, callback);
+                SelectorConnector.handle(request, () -> dispatcher.handle(request, response, callback));
                 return true;
             }
         });

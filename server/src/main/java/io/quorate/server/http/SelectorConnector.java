@@ -1,5 +1,7 @@
 package io.quorate.server.http;
 
+import io.quorate.statemachine.client.SendingThread;
+import io.quorate.statemachine.client.concurrent.DeferredWakeups;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.Executor;
@@ -8,6 +10,7 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.thread.Scheduler;
@@ -26,6 +29,11 @@ final class SelectorConnector extends ServerConnector {
             super(channel, selector, key, scheduler);
             this.selector = selector;
         }
+
+        /** Runs a task on the selector's thread, once that has served the sockets for which it last woke. */
+        void afterReads(Runnable task) {
+            selector.submit(any -> task.run());
+        }
     }
 
     SelectorConnector(Server server, Executor threads, int selectors, ConnectionFactory... protocols) {
@@ -35,10 +43,16 @@ final class SelectorConnector extends ServerConnector {
     /** Hands a task to its selector if it is one of these connections, and returns whether it is. */
     static boolean resume(Runnable task) {
         if (task instanceof Connection connection && transportOf(connection.getEndPoint()) instanceof Socket socket) {
-            socket.selector.submit(selector -> task.run());
+            DeferredWakeups.wake(() -> socket.afterReads(task));
             return true;
         }
         return false;
+    }
+
+    /** Runs a request's handler. Its calls to shards are sent by its selector, together with those of all requests that have arrived. */
+    static void handle(Request request, Runnable handler) {
+        EndPoint end = request.getConnectionMetaData().getConnection().getEndPoint();
+        SendingThread.collect(((Socket) transportOf(end))::afterReads, handler);
     }
 
     private static EndPoint transportOf(EndPoint end) {

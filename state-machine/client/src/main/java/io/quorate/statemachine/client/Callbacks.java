@@ -132,19 +132,17 @@ final class Callbacks {
         progressed.signalAll();
     }
 
-    /** Wakes the event loop: at once, or for a callback at the end of its batch, and within a tick. The action must not block. */
+    /** Has requests sent: at once, or for a callback at the end of its batch, and within a tick. */
     void wake(Runnable wakeUp) {
-        if (!isOwnThread()) {
+        if (!isOwnThread() || !holdBack(wakeUp)) {
             wakeUp.run();
-            return;
         }
+    }
+
+    private boolean holdBack(Runnable wakeUp) {
         lock.lock();
         try {
-            if (watching && !watchdogSleeps) {
-                wakeUps.add(wakeUp);
-            } else {
-                wakeUp.run();
-            }
+            return watching && !watchdogSleeps && wakeUps.add(wakeUp);
         } finally {
             lock.unlock();
         }
@@ -153,13 +151,21 @@ final class Callbacks {
     /** Lets the requests of a callback go before it waits for them. */
     void beforeWaiting() {
         if (isOwnThread()) {
-            lock.lock();
-            try {
-                runWakeUps();
-            } finally {
-                lock.unlock();
-            }
+            sendRequests();
         }
+    }
+
+    /** A worker sends the requests itself, so it must not hold the lock. */
+    private void sendRequests() {
+        List<Runnable> due;
+        lock.lock();
+        try {
+            due = List.copyOf(wakeUps);
+            wakeUps.clear();
+        } finally {
+            lock.unlock();
+        }
+        due.forEach(Runnable::run);
     }
 
     private void runWakeUps() {
@@ -317,6 +323,7 @@ final class Callbacks {
 
         private boolean deliverNext(boolean first) {
             AnswerFuture<?> next;
+            boolean endsBatch;
             lock.lock();
             try {
                 if (!awaitWork(first)) {
@@ -325,6 +332,7 @@ final class Callbacks {
                 }
                 next = queue.remove();
                 dequeued(next);
+                endsBatch = --leftOfBatch <= 0;
                 startTick = ticks;
                 activeTick = ticks;
             } finally {
@@ -332,6 +340,10 @@ final class Callbacks {
             }
             Thread.interrupted();
             next.deliver();
+            if (endsBatch || backlog == 0) {
+                Thread.interrupted();
+                sendRequests();
+            }
             return true;
         }
 
@@ -340,9 +352,6 @@ final class Callbacks {
             startTick = 0;
             if (isPrimaryStuck()) {
                 primary = this;
-            }
-            if (--leftOfBatch <= 0 || queue.isEmpty()) {
-                runWakeUps();
             }
             boolean wanted = true;
             while (queue.isEmpty() && primary == this && !closed && wanted) {

@@ -11,7 +11,6 @@ import io.quorate.statemachine.client.tls.FileKeyManager;
 import io.quorate.statemachine.client.tls.FileTrustManager;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
@@ -35,9 +34,9 @@ final class Channels {
     private final EventLoop loop;
     private final Optional<SslContext> tls;
     private final Optional<AccessToken> token;
-    private final Function<String, List<ClientInterceptor>> interceptors;
+    private final List<ClientInterceptor> interceptors;
 
-    Channels(ClientConfig config, EventLoop loop, Function<String, List<ClientInterceptor>> interceptors) {
+    Channels(ClientConfig config, EventLoop loop, List<ClientInterceptor> interceptors) {
         this.interceptors = interceptors;
         this.loop = loop;
         this.token = config.token();
@@ -73,7 +72,7 @@ final class Channels {
                 .channelType(NettyUtils.getSocketChannelClass(loop.parent()))
                 .directExecutor()
                 .intercept(new FrameDialer(loop, tls, MAX_RESPONSE_BYTES, observer))
-                .intercept(interceptors.apply(address))
+                .intercept(interceptors)
                 .flowControlWindow(FLOW_CONTROL_WINDOW)
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .disableRetry();

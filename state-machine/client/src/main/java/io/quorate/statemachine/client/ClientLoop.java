@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.statemachine.client.concurrent.DeferredWakeups;
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.KnownAddresses;
 import io.quorate.statemachine.client.core.Query;
@@ -21,17 +22,18 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The client's one thread, which is the transport's event loop, too: between a caller and the wire, and back, there is one hand-over.
- * Work is done in turns; at the end of a turn shards send what they can, messages are written, and then callers are told.
- * It wakes blocking callers itself, and leaves the futures of the application to {@link Callbacks}.
+ * The state of a client, which changes in {@link Turns}. At the end of a turn shards send what they can, messages are written, and then
+ * callers are told. The transport's event loop takes the turns, except where that would only add a wake-up: a {@link SendingThread} and a
+ * callback thread send their own requests, and a shard of this process delivers the answer to a lone one. The futures of the application
+ * are left to {@link Callbacks}.
  */
 final class ClientLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ClientLoop.class);
@@ -49,12 +51,14 @@ final class ClientLoop {
     private final ClientCounters counters = new ClientCounters();
     private final KnownAddresses addresses = new KnownAddresses();
     private final EventLoop loop;
+    private final Turns turns;
+    private final CallRouting routing;
     private final Callbacks callbacks;
     private final Channels channels;
     private final Future<?> ticking;
     private final CountDownLatch drained = new CountDownLatch(1);
 
-    // Owned by the loop.
+    // Owned by the thread that has the turn.
     private final Map<String, NodeConnection> connections = new HashMap<>();
     private final FailedDials failedDials;
     private final Set<ShardHandle> shards = new LinkedHashSet<>();
@@ -77,7 +81,9 @@ final class ClientLoop {
         this.failedDials = new FailedDials(config.maxBackoff().toNanos(), new SplittableRandom());
         this.loop = loop;
         this.callbacks = callbacks;
-        this.channels = new Channels(config, loop, address -> routing.interceptors(address, this::execute));
+        this.turns = new Turns(loop);
+        this.routing = routing;
+        this.channels = new Channels(config, loop, routing.interceptors());
         this.ticking =
                 loop.scheduleWithFixedDelay(() -> turn(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -102,9 +108,9 @@ final class ClientLoop {
         return counters;
     }
 
-    /** Returns true on the event loop, and in a callback. */
+    /** Returns true on the event loop, in a turn, and in a callback. */
     boolean isOwnThread() {
-        return loop.inEventLoop() || callbacks.isOwnThread();
+        return loop.inEventLoop() || turns.isOwner() || callbacks.isOwnThread();
     }
 
     /** Returns a future for the application. */
@@ -140,7 +146,19 @@ final class ClientLoop {
 
     /** Runs a task that takes callers' requests. */
     void wake(Runnable task) {
-        callbacks.wake(() -> execute(task));
+        Optional<Executor> sender = SendingThread.current();
+        if (sender.isPresent() && !turns.isOwner()) {
+            sender.get().execute(() -> run(task));
+        } else {
+            callbacks.wake(() -> runIfCallbackThread(task));
+        }
+    }
+
+    /** Neither the application's threads nor the watchdog of the callbacks may wait for a lock of the engine. */
+    private void runIfCallbackThread(Runnable task) {
+        if (!callbacks.isOwnThread() || !turns.tryRun(task)) {
+            execute(task);
+        }
     }
 
     /** @throws IllegalStateException on the client's own thread */
@@ -151,11 +169,43 @@ final class ClientLoop {
         }
     }
 
+    /** Leaves a task to the event loop. */
     void execute(Runnable task) {
+        turns.later(task);
+    }
+
+    /** Runs a task on this thread, or leaves it to the event loop if another thread has the turn. */
+    void run(Runnable task) {
+        if (turns.isOwner()) {
+            task.run();
+        } else if (!turns.tryRun(task)) {
+            turns.later(task);
+        }
+    }
+
+    /** Handles a node's answers in a turn of their own. Any thread may call this. */
+    void receive(Runnable answers) {
+        boolean handled = loop.inEventLoop()
+                ? turns.tryRun(() -> turn(answers))
+                : admission.count() <= 1 && turns.tryRun(() -> receiveWithoutSending(answers));
+        if (!handled) {
+            later(answers);
+        }
+    }
+
+    /** A shard's thread must not submit, because the engine waits for that thread under a lock when it closes the shard. */
+    private void receiveWithoutSending(Runnable answers) {
+        now = System.nanoTime();
+        depth++;
         try {
-            loop.execute(task);
-        } catch (RejectedExecutionException stopped) {
-            LOG.debug("the client has stopped; what was to be done has been answered", stopped);
+            answers.run();
+        } finally {
+            depth--;
+        }
+        if (toFlush.isEmpty() && toPump.stream().noneMatch(ShardHandle::maySend)) {
+            turn(() -> {});
+        } else {
+            later(() -> {});
         }
     }
 
@@ -165,21 +215,26 @@ final class ClientLoop {
     }
 
     Future<?> schedule(Runnable task, long delayNanos) {
-        return loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        return loop.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
     }
 
     Map<String, Long> roundTripNanos() {
         return roundTripNanos;
     }
 
-    // From here on: the loop's thread.
+    // From here on: the thread that has the turn.
 
     /** The time of this turn. */
     long now() {
         return now;
     }
 
+    /** Any thread that may send can call this. The turn is left to the event loop if another thread has one. */
     void turn(Runnable body) {
+        if (!turns.isOwner()) {
+            run(() -> turn(body));
+            return;
+        }
         now = System.nanoTime();
         depth++;
         try {
@@ -187,9 +242,6 @@ final class ClientLoop {
             if (depth == 1) {
                 endTurn();
             }
-        } catch (RuntimeException
-                | Error bug) { // the loop's ticks would end with the turn, and no deadline be seen any more
-            LOG.error("the client failed in a way that it should not; requests end by their deadlines", bug);
         } finally {
             depth--;
         }
@@ -221,16 +273,20 @@ final class ClientLoop {
         if (doneAppends.isEmpty() && doneQueries.isEmpty()) {
             return;
         }
+        if (wrote) {
+            // The transport writes before callers, many of whom must be woken, are told.
+            execute(this::tell);
+        } else {
+            tell();
+        }
+    }
+
+    private void tell() {
         List<PendingAppend> appends = doneAppends;
         List<PendingQuery> queries = doneQueries;
         doneAppends = new ArrayList<>();
         doneQueries = new ArrayList<>();
-        if (wrote) {
-            // The transport writes before callers, many of whom must be woken, are told.
-            loop.execute(() -> tell(appends, queries));
-        } else {
-            tell(appends, queries);
-        }
+        DeferredWakeups.during(() -> tell(appends, queries)); // HTTP then resumes its connections together.
     }
 
     private void tell(List<PendingAppend> appends, List<PendingQuery> queries) {
@@ -294,12 +350,18 @@ final class ClientLoop {
         if (known != null) {
             return known;
         }
-        NodeConnection connection = new NodeConnection(this, address, channels, now);
+        NodeConnection connection = new NodeConnection(this, address, routing.localLink(address), channels);
         failedDials.forget(address);
         connections.put(address, connection);
         connection.start();
         mustFlush(connection);
         return connection;
+    }
+
+    /** Returns true if the node at an address is connected, and is in this process. */
+    boolean isLocal(String address) {
+        NodeConnection known = connections.get(address);
+        return known != null && known.isLocal();
     }
 
     /** Returns why a node could not be connected to a moment ago. A search takes that as its answer. */
@@ -405,7 +467,9 @@ final class ClientLoop {
     /** After {@link #beginClosing}: stops once nodes have answered the goodbye, or at the deadline. */
     void endClosing(long deadlineNanos) {
         try {
-            if (!loop.inEventLoop() && !drained.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            if (!loop.inEventLoop()
+                    && !turns.isOwner()
+                    && !drained.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 LOG.debug("not all nodes answered the goodbye in time");
             }
         } catch (InterruptedException interrupted) {

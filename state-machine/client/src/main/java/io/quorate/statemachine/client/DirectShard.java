@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A view of a handle whose futures complete on the event loop. It serves blocking calls, and Quorate's own code that never blocks. That code
+ * A view of a handle whose futures complete in a turn of the client. It serves blocking calls, and Quorate's own code that never blocks. That code
  * calls for many independent users, so the view ignores {@link #orderedBy}.
  */
 record DirectShard(ShardHandle shard, AppendConditions conditions, AppendOrder order) implements ShardClient {
@@ -69,25 +69,25 @@ record DirectShard(ShardHandle shard, AppendConditions conditions, AppendOrder o
     @Override
     public AppendOutcome appendAndWait(Bytes command) {
         shard.mayWait();
-        return ShardClient.super.appendAndWait(command);
+        return ClientWorkers.awaitAppend(SendingThread.send(() -> append(command)));
     }
 
     @Override
     public AppendOutcome appendAndWait(Bytes command, WriteConcern concern, Duration timeout) {
         shard.mayWait();
-        return ShardClient.super.appendAndWait(command, concern, timeout);
+        return ClientWorkers.awaitAppend(SendingThread.send(() -> append(command, concern, timeout)));
     }
 
     @Override
     public QueryResult queryAndWait(Bytes query, ReadPreference preference, Duration timeout) {
         shard.mayWait();
-        return ShardClient.super.queryAndWait(query, preference, timeout);
+        return ClientWorkers.awaitQuery(SendingThread.send(() -> query(query, preference, timeout)));
     }
 
     @Override
     public QueryResult queryAndWait(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
         shard.mayWait();
-        return ShardClient.super.queryAndWait(query, consistency, preference, timeout);
+        return ClientWorkers.awaitQuery(SendingThread.send(() -> query(query, consistency, preference, timeout)));
     }
 }

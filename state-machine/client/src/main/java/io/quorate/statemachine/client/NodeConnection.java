@@ -3,15 +3,11 @@ package io.quorate.statemachine.client;
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.client.net.ConnectionProblem;
-import io.quorate.statemachine.client.net.QuorateMethods;
 import io.quorate.statemachine.client.net.silence.ConnectionObserver;
 import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.client.wire.ClientRequest;
 import io.quorate.statemachine.client.wire.OldestRelease;
-import io.quorate.statemachine.client.wire.RequestCodec;
-import io.quorate.statemachine.client.wire.ResponseCodec;
 import io.quorate.statemachine.client.wire.ServerResponse;
-import io.quorate.statemachine.client.wire.WireMessage;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogRecord;
@@ -22,19 +18,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.apache.ratis.thirdparty.io.grpc.CallOptions;
-import org.apache.ratis.thirdparty.io.grpc.ClientCall;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * One life of a connection to a node: a channel and its stream, from the attempt to connect until it is lost. What is to be sent
+ * One life of a connection to a node: a {@link NodeLink}, from the attempt to connect until it is lost. What is to be sent
  * gathers until {@link #flush}, and then goes as one message.
  *
- * <p>Owned by the client's thread, on which the transport calls back, too.
+ * <p>Owned by the thread that has the client's turn. The listeners' methods take a turn first.
  */
-final class NodeConnection extends ClientCall.Listener<WireMessage> implements ConnectionObserver {
+final class NodeConnection implements NodeLink.Listener, ConnectionObserver {
     /** Requests of one message are at most so many bytes, unless a single one is larger. */
     static final int MAX_MESSAGE_BYTES = 256 << 10;
 
@@ -44,8 +37,8 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
 
     private final ClientLoop loop;
     private final String address;
-    private final ManagedChannel channel;
-    private final ClientCall<WireMessage, WireMessage> call;
+    private final NodeLink link;
+    private final boolean local;
     private final InFlight inFlight = new InFlight();
     private final Liveness liveness;
     /** Shards that have something for this node, which it could not take. */
@@ -61,15 +54,15 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
     private boolean finished;
     private boolean closed;
 
-    NodeConnection(ClientLoop loop, String address, Channels channels, long now) {
+    NodeConnection(ClientLoop loop, String address, Optional<NodeLink> localLink, Channels channels) {
         this.loop = loop;
         this.address = address;
         this.liveness = new Liveness(
                 loop.config().connectTimeout().toNanos(),
                 loop.config().longestSilence().toNanos(),
-                now);
-        this.channel = channels.open(address, this);
-        this.call = channel.newCall(QuorateMethods.STREAM, CallOptions.DEFAULT);
+                loop.now());
+        this.local = localLink.isPresent();
+        this.link = localLink.orElseGet(() -> new NetworkLink(channels.open(address, this)));
         gathered.add(new ClientRequest.Hello(
                 ClientRequest.Hello.PROTOCOL, loop.binding().cluster()));
     }
@@ -77,19 +70,24 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
     /** On a slow link, a ping or its answer waits behind large messages. */
     @Override
     public void progressed() {
-        if (isUp()) {
-            liveness.heard(System.nanoTime());
-        }
+        loop.run(() -> {
+            if (isUp()) {
+                liveness.heard(System.nanoTime());
+            }
+        });
     }
 
     @Override
     public void hostAccepts(boolean accepts) {
-        liveness.hostAccepts(accepts);
+        loop.run(() -> liveness.hostAccepts(accepts));
     }
 
     void start() {
-        call.start(this, new Metadata());
-        call.request(2);
+        link.start(this);
+    }
+
+    boolean isLocal() {
+        return local;
     }
 
     String address() {
@@ -122,7 +120,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
         if (gatheredBytes >= MAX_MESSAGE_BYTES || gatheredRequests >= MAX_MESSAGE_REQUESTS) {
             flush();
         }
-        return maxRequests() > 0 && call.isReady();
+        return maxRequests() > 0 && link.isReady();
     }
 
     int maxRequests() {
@@ -259,16 +257,16 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
         if (gathered.isEmpty() || finished || closed) {
             return;
         }
-        WireMessage message = RequestCodec.encode(gathered);
+        List<ClientRequest> message = gathered;
         gathered = new ArrayList<>();
         gatheredRequests = 0;
         gatheredBytes = 0;
         loop.counters().requestMessages.increment();
-        call.sendMessage(message);
+        link.send(message);
     }
 
     @Override
-    public void onReady() {
+    public void ready() {
         loop.turn(this::unblock);
     }
 
@@ -278,21 +276,20 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
     }
 
     @Override
-    public void onMessage(WireMessage message) {
-        if (closed) {
-            return;
-        }
-        loop.turn(() -> {
+    public void answered(Supplier<List<ServerResponse>> answers) {
+        loop.receive(() -> {
+            if (closed) {
+                return;
+            }
             loop.counters().responseMessages.increment();
             liveness.heard(loop.now());
             try {
-                for (ServerResponse response : ResponseCodec.decode(message.joined())) {
+                for (ServerResponse response : answers.get()) {
                     handle(response);
                     if (closed) {
                         return;
                     }
                 }
-                call.request(1);
                 unblock();
             } catch (CorruptFormatException violation) {
                 lose("node " + address + " broke the protocol: " + violation.getMessage());
@@ -370,7 +367,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
     }
 
     @Override
-    public void onClose(Status status, Metadata trailers) {
+    public void closed(Status status) {
         // Later: the transport may say so in the middle of a call to it.
         loop.later(() -> {
             String why = "connection to node " + address + ": "
@@ -398,15 +395,14 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
         } else if (!finished) {
             flush();
             finished = true;
-            call.halfClose();
+            link.finish();
         }
     }
 
     void close(String cause) {
         if (!closed) {
             closed = true;
-            call.cancel(cause, null);
-            channel.shutdownNow();
+            link.close(cause);
         }
     }
 }

@@ -6,7 +6,6 @@ import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.engine.ThreadOwner;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,7 +23,7 @@ import java.util.concurrent.ConcurrentMap;
 @Stable
 public final class QuorateClient implements AutoCloseable {
     private static final long GOODBYE_NANOS = 500_000_000;
-    private static final CallRouting NETWORK = (address, loop) -> List.of();
+    private static final CallRouting NETWORK = address -> Optional.empty();
 
     private final ClientLoop loop;
     private final ClientThreads threads;

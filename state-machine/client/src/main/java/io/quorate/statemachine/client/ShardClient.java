@@ -4,7 +4,6 @@ import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome;
-import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.IdempotencyKey;
@@ -14,7 +13,6 @@ import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 
 /**
  * A client's handle to one shard. Thread-safe, and cheap to keep.
@@ -103,7 +101,7 @@ public interface ShardClient {
 
     /** Appends with the shard's default concern and the client's default timeout, and waits for the outcome. */
     default AppendOutcome appendAndWait(Bytes command) {
-        return outcome(append(command));
+        return ClientWorkers.awaitAppend(append(command));
     }
 
     /**
@@ -113,18 +111,7 @@ public interface ShardClient {
      * @throws IllegalStateException on the client's own threads, as in a callback
      */
     default AppendOutcome appendAndWait(Bytes command, WriteConcern concern, Duration timeout) {
-        return outcome(append(command, concern, timeout));
-    }
-
-    private static AppendOutcome outcome(CompletableFuture<AppendOutcome> append) {
-        try {
-            return append.get();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return new Indeterminate("the caller was interrupted while it waited");
-        } catch (ExecutionException bug) {
-            throw new IllegalStateException("append failed other than by an outcome", bug);
-        }
+        return ClientWorkers.awaitAppend(append(command, concern, timeout));
     }
 
     /** Reads with the shard's default consistency: LINEARIZABLE, or EVENTUAL if the shard is multi-master. */

@@ -52,7 +52,7 @@ final class ShardHandle implements ShardClient {
     private final Inbox<PendingAppend> appends = new Inbox<>();
     private final Inbox<PendingQuery> queries = new Inbox<>();
 
-    // Owned by the client's thread.
+    // Owned by the thread that has the client's turn.
     private final ShardCore core;
     private final WakeTimer timer;
     /** True while a look into the inbox is scheduled. */
@@ -293,7 +293,7 @@ final class ShardHandle implements ShardClient {
         return direct.queryAndWait(query, preference, timeout);
     }
 
-    // From here on: the client's thread.
+    // From here on: the thread that has the client's turn.
 
     Optional<UUID> multiMasterLife() {
         return core.multiMasterLife();
@@ -423,6 +423,11 @@ final class ShardHandle implements ShardClient {
         return all.stream().filter(unreadable.negate()).toList();
     }
 
+    /** Returns false if {@link #pump} would send nothing. */
+    boolean maySend() {
+        return ordered || !core.wantsToSendTo(loop.now()).isEmpty();
+    }
+
     /** Sends what the connections can take; the rest goes when they can. */
     void pump() {
         if (closed) {
@@ -455,10 +460,11 @@ final class ShardHandle implements ShardClient {
     /**
      * While appends are in flight, a further message is worth its cost only if it carries a fair share of what is on the way; until
      * then callers do not even wake this thread. Answers lower the share; and after half a millisecond what is there goes. With
-     * little in flight, or when nobody came for so long, nothing is waited for.
+     * little in flight, or when nobody came for so long, nothing is waited for. Nor is it for a leader in this process.
      */
     private void gather() {
-        int share = quiet ? 1 : core.openAtLeader() / MESSAGES_IN_FLIGHT;
+        int share =
+                quiet || core.leader().filter(loop::isLocal).isPresent() ? 1 : core.openAtLeader() / MESSAGES_IN_FLIGHT;
         if (appends.wakeAt(share)) {
             loop.execute(this::takeAppends);
         } else if (share > 1 && !looking) {

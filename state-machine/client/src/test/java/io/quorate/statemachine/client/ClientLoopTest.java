@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.wal.engine.ThreadOwner;
-import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.netty.channel.DefaultEventLoop;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ClientLoopTest {
     private final EventLoop thread = new DefaultEventLoop();
     private final ClientLoop loop = new ClientLoop(
-            ClientConfig.of("127.0.0.1:1"), thread, new Callbacks(new ThreadOwner()), (address, executor) -> List.of());
+            ClientConfig.of("127.0.0.1:1"), thread, new Callbacks(new ThreadOwner()), address -> Optional.empty());
 
     @AfterEach
     void stop() {

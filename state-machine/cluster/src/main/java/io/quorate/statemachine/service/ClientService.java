@@ -2,11 +2,8 @@ package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.client.net.QuorateMethods;
 import io.quorate.statemachine.client.net.memory.CallMemory;
-import io.quorate.statemachine.client.wire.WireMessage;
 import io.quorate.statemachine.store.hosted.ShardDirectory;
-import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.BindableService;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 
 /** Serves clients: one stream each, for appends and queries to the shards of this node. */
@@ -33,7 +30,7 @@ public final class ClientService implements BindableService {
         return served.limits();
     }
 
-    ServerCall.Listener<WireMessage> open(ServerCall<WireMessage, WireMessage> call) {
-        return new ClientStream(call, served, Optional.empty());
+    ServedShards served() {
+        return served;
     }
 }

@@ -45,7 +45,7 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
     private final RequestHandler handler;
     private final AnswerQueue queue = new AnswerQueue();
     private final ResultRoom results;
-    /** Empty for a client in this process. */
+    /** Empty on a port that does not account for its calls. */
     private final Optional<CallMemory> memory;
     /** The memory of answers that the client has yet to read, without that of the results. */
     private final AtomicLong unreadBytes = new AtomicLong();
@@ -78,8 +78,7 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
         this.shards = shards;
         this.limits = shards.limits();
         this.results = new ResultRoom(shards);
-        this.handler = new RequestHandler(
-                shards, results, new StreamCaller(CallAccess.of(call), InProcessCall.isEnd(call)), this::answer);
+        this.handler = new RequestHandler(shards, results, new StreamCaller(CallAccess.of(call), false), this::answer);
         call.sendHeaders(new Metadata());
         call.request(1);
     }

@@ -2,16 +2,16 @@ package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.client.CallRouting;
 import io.quorate.statemachine.client.ClientConfig;
+import io.quorate.statemachine.client.NodeLink;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.net.SenderHeader;
 import io.quorate.statemachine.cluster.bootstrap.ClusterBootstrap;
 import io.quorate.statemachine.service.ClientService;
-import io.quorate.statemachine.service.InProcessCall;
+import io.quorate.statemachine.service.LocalLink;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
 
 /** The client that a node offers to its own process. It is made at its first use. Thread-safe. */
@@ -47,7 +47,20 @@ final class EmbeddedClient implements AutoCloseable {
 
     /** Makes a further client, which the caller closes. */
     QuorateClient another() {
-        return CallRouting.client(settings(), this::route);
+        return CallRouting.client(settings(), new CallRouting() {
+            @Override
+            public Optional<NodeLink> localLink(String address) {
+                // Requests wait, because an initial shard may not exist yet, or not have its newest version.
+                return bootstrap.filter(ClusterBootstrap::isPending).isPresent()
+                        ? Optional.of(new LocalLink(Optional::empty, node::whyNotFormed))
+                        : routeOwnNode(address);
+            }
+
+            @Override
+            public List<ClientInterceptor> interceptors() {
+                return List.of(SenderHeader.of(config.node()));
+            }
+        });
     }
 
     private ClientConfig settings() {
@@ -63,21 +76,11 @@ final class EmbeddedClient implements AutoCloseable {
         return node.identity().cluster().map(secured::withCluster).orElse(secured);
     }
 
-    private List<ClientInterceptor> route(String address, Executor loop) {
-        if (bootstrap.filter(ClusterBootstrap::isPending).isPresent()) {
-            // Requests wait, because an initial shard may not exist yet, or not have its newest version.
-            return List.of(InProcessCall.to(Optional::empty, node::whyNotFormed, loop));
-        }
-        return List.of(address.equals(config.address()) ? inProcess(loop) : SenderHeader.of(config.node()));
-    }
-
     /** Keeps the calls to this node in the process, and leaves all others to the network. */
-    List<ClientInterceptor> routeOwnNode(String address, Executor loop) {
-        return address.equals(config.address()) ? List.of(inProcess(loop)) : List.of();
-    }
-
-    private ClientInterceptor inProcess(Executor loop) {
-        return InProcessCall.to(() -> node.host().flatMap(host -> service), node::whyNotFormed, loop);
+    Optional<NodeLink> routeOwnNode(String address) {
+        return address.equals(config.address())
+                ? Optional.of(new LocalLink(() -> node.host().flatMap(host -> service), node::whyNotFormed))
+                : Optional.empty();
     }
 
     @Override
