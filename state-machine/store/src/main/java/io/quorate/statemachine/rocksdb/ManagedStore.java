@@ -44,7 +44,7 @@ public interface ManagedStore extends StateStore {
      * Rewrites all files without their deleted and overwritten rows.
      *
      * @param budgetBytes the most that may be written
-     * @throws IllegalStateException if that is too little, or a snapshot may still hold such rows
+     * @throws IllegalStateException if that is too little, or a snapshot that may hold such rows stays open for some seconds
      */
     void purge(long budgetBytes);
 

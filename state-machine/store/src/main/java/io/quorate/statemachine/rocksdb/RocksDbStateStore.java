@@ -748,7 +748,7 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
                 HotKeyFile.delete(directory);
             }
             pace.update(this);
-            database.purge(budgetBytes);
+            database.purge(budgetBytes, guard::checkOpen);
         } catch (IOException e) {
             throw StoreErrors.failed("purging", directory, e);
         } catch (RocksDBException e) {

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.rocksdb;
 
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
 import io.quorate.statemachine.store.DeletedRanges;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
@@ -38,6 +40,8 @@ final class StoreDatabase implements AutoCloseable {
     /** A stored key also has its keyspace, sequence number and type. */
     private static final int KEY_OVERHEAD_BYTES = 9;
 
+    private static final long READERS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long READERS_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final byte[] NO_VALUE = {};
 
     private final Options options;
@@ -358,17 +362,28 @@ final class StoreDatabase implements AutoCloseable {
     }
 
     /** As {@link ManagedStore#purge}. */
-    void purge(long budgetBytes) throws RocksDBException {
+    void purge(long budgetBytes, Runnable checkOpen) throws RocksDBException {
         long latest = db.getLatestSequenceNumber();
         flush(true);
         if (diskBytes() > budgetBytes) {
             throw new IllegalStateException(
                     "rewriting the store needs " + diskBytes() + " bytes, but the disk can spare only " + budgetBytes);
-        } else if (oldestSequence() < latest) {
+        } else if (!awaitReaders(latest, checkOpen)) {
             throw new IllegalStateException("a backup, a check or a query still reads an earlier state; try again");
         }
         blobs.rewriteAll(budgetBytes);
         new ObsoleteFiles(db, options, committed::closeSpareCursor).remove();
+    }
+
+    /** Returns true once no snapshot is older than a sequence number. A node's own checks keep taking brief ones. */
+    private boolean awaitReaders(long sequence, Runnable checkOpen) throws RocksDBException {
+        long deadline = System.nanoTime() + READERS_TIMEOUT_NANOS;
+        while (oldestSequence() < sequence && System.nanoTime() - deadline < 0) {
+            checkOpen.run();
+            committed.closeSpareCursor();
+            LockSupport.parkNanos(READERS_POLL_NANOS);
+        }
+        return oldestSequence() >= sequence;
     }
 
     /** Returns true if the live rows fit into the budget, and into three quarters of the store. It reads no more than that. */

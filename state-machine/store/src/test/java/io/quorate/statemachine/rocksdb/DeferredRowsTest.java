@@ -123,6 +123,20 @@ class DeferredRowsTest {
     }
 
     @Test
+    void aPurgeWaitsForABriefReaderAndRefusesBesideALastingOne() throws RocksDBException {
+        makeCached(store, ROWS);
+        StateSnapshot reader = store.snapshot();
+        write(store, batchOf(ROWS, DIRTY));
+
+        assertThatThrownBy(() -> store.purge(1L << 30)).hasMessageContaining("still reads an earlier state");
+        long latest = database.db().getLatestSequenceNumber();
+        database.purge(1L << 30, reader::close);
+
+        assertThat(database.oldestSequence()).isEqualTo(latest);
+        assertReads(store, ROWS, DIRTY);
+    }
+
+    @Test
     void aDiskWithoutSpareRoomDefersNothing() {
         store.measureDiskWith(() -> store.reserveBytes() + 100);
         makeCached(store, ROWS);
