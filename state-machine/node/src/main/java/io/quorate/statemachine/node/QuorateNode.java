@@ -734,6 +734,16 @@ public final class QuorateNode implements AutoCloseable {
 
     /** Stops serving, and tells operators why; what is on the disk stays. */
     private void dismiss(String why) {
+        RatisShardHost serving = host;
+        try {
+            if (serving
+                    != null) { // A recovery also removes its lost nodes, and closing the host would end their salvage.
+                serving.shards().awaitSetAside();
+            }
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+            return;
+        }
         synchronized (ending) {
             RatisShardHost left = host;
             if (left == null || closed) {

@@ -1,7 +1,5 @@
 package io.quorate.statemachine.rocksdb;
 
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.TimeUnit;
 import io.quorate.statemachine.store.DeletedRanges;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
@@ -15,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.rocksdb.FlushOptions;

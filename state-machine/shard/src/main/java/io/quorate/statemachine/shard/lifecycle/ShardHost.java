@@ -343,6 +343,11 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         lives.setAsideAll(reason);
     }
 
+    /** Waits while a node that was declared lost is setting its replicas aside. */
+    public void awaitSetAside() throws InterruptedException {
+        alone.awaitSetAside();
+    }
+
     /** Says that a recovery has declared this node lost, if so. It may have no replica left that could report that. */
     public Optional<String> lossNotice() {
         return alone.lossNotice();

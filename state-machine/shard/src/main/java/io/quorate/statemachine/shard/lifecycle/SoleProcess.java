@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -56,6 +57,8 @@ final class SoleProcess implements AddressExchange.Owner {
 
     /** Why this process takes part in nothing, if so. */
     private volatile Optional<String> refusal = Optional.empty();
+    /** Opens when a refused process has set its replicas aside, or need not. */
+    private final CountDownLatch refusalHandled = new CountDownLatch(1);
 
     SoleProcess(
             HostSettings config,
@@ -214,7 +217,14 @@ final class SoleProcess implements AddressExchange.Owner {
                         .map(replica -> (Runnable) () -> close(replica.descriptor()))
                         .toList());
         rememberIfLost(why);
-        ClosingGroups.begin(threads, List.of(this::setAsideIfLost));
+        ClosingGroups.begin(threads, List.of(this::setAsideIfLost))
+                .whenComplete((done, failure) -> refusalHandled.countDown());
+    }
+
+    void awaitSetAside() throws InterruptedException {
+        if (lossNotice().isPresent()) {
+            refusalHandled.await();
+        }
     }
 
     private void setAsideIfLost() {
