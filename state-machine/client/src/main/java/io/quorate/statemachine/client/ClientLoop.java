@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of a client, which changes in {@link Turns}. At the end of a turn shards send what they can, messages are written, and then
+ * The state of a client, which changes in {@link ClientTurns}. At the end of a turn shards send what they can, messages are written, and then
  * callers are told. The transport's event loop takes the turns, except where that would only add a wake-up: a {@link SendingThread} and a
  * callback thread send their own requests, and a shard of this process delivers the answer to a lone one. The futures of the application
  * are left to {@link Callbacks}.
@@ -51,7 +51,7 @@ final class ClientLoop {
     private final ClientCounters counters = new ClientCounters();
     private final KnownAddresses addresses = new KnownAddresses();
     private final EventLoop loop;
-    private final Turns turns;
+    private final ClientTurns turns;
     private final CallRouting routing;
     private final Callbacks callbacks;
     private final Channels channels;
@@ -81,7 +81,7 @@ final class ClientLoop {
         this.failedDials = new FailedDials(config.maxBackoff().toNanos(), new SplittableRandom());
         this.loop = loop;
         this.callbacks = callbacks;
-        this.turns = new Turns(loop);
+        this.turns = new ClientTurns(loop);
         this.routing = routing;
         this.channels = new Channels(config, loop, routing.interceptors());
         this.ticking =

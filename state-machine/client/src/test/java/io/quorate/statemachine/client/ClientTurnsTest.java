@@ -16,9 +16,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class TurnsTest {
+class ClientTurnsTest {
     private final Queue<Runnable> loop = new ArrayDeque<>();
-    private final Turns turns = new Turns(loop::add);
+    private final ClientTurns turns = new ClientTurns(loop::add);
     private final List<String> ran = new ArrayList<>();
 
     @Test
@@ -67,7 +67,7 @@ class TurnsTest {
 
     @Test
     void aTaskThatWaitedForAnotherThreadRunsEvenIfTheLoopHasStopped() {
-        Turns closing = new Turns(task -> {
+        ClientTurns closing = new ClientTurns(task -> {
             throw new RejectedExecutionException();
         });
         closing.tryRun(() -> closing.later(() -> ran.add("ends all requests")));
@@ -85,7 +85,7 @@ class TurnsTest {
         CountDownLatch left = new CountDownLatch(threads * each);
         try (ExecutorService eventLoop = Executors.newSingleThreadExecutor();
                 ExecutorService callers = Executors.newFixedThreadPool(threads)) {
-            Turns shared = new Turns(eventLoop);
+            ClientTurns shared = new ClientTurns(eventLoop);
             IntStream.range(0, threads)
                     .mapToObj(caller -> CompletableFuture.runAsync(
                             () -> IntStream.range(0, each).forEach(number -> {

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
  * Runs the tasks of one client one at a time, in the order in which they were given. A thread may run its own task if nothing else runs or
  * waits, and the event loop runs all others. No thread ever waits for another, so a task may be given under any lock. Thread-safe.
  */
-final class Turns {
-    private static final Logger LOG = LoggerFactory.getLogger(Turns.class);
+final class ClientTurns {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientTurns.class);
 
     private final Executor loop;
 
@@ -24,7 +24,7 @@ final class Turns {
     /** The thread that has the turn, or null. Written under the lock. */
     private volatile Thread owner;
 
-    Turns(Executor loop) {
+    ClientTurns(Executor loop) {
         this.loop = loop;
     }
 
