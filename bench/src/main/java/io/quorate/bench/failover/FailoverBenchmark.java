@@ -28,7 +28,7 @@ public record FailoverBenchmark(
         Disturbance disturbance, int rounds, Duration warmup, Duration calm, Preset preset, Consumer<String> progress) {
     private static final int OUTSTANDING = 4096;
     private static final int KEYS = 10_000;
-    /** Asking all nodes for their status is a load of its own; gaps are not timed by it. */
+
     public FailoverBenchmark {
         if (rounds < 1 || rounds > 10_000) {
             throw new IllegalArgumentException("rounds not in 1..10000: " + rounds);

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.quorate.statemachine.client.concurrent.DeferredWakeups;
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.KnownAddresses;
@@ -52,6 +53,7 @@ final class ClientLoop {
     private final KnownAddresses addresses = new KnownAddresses();
     private final EventLoop loop;
     private final ClientTurns turns;
+    private final AtomicBoolean tickWaits = new AtomicBoolean();
     private final CallRouting routing;
     private final Callbacks callbacks;
     private final Channels channels;
@@ -84,8 +86,7 @@ final class ClientLoop {
         this.turns = new ClientTurns(loop);
         this.routing = routing;
         this.channels = new Channels(config, loop, routing.interceptors());
-        this.ticking =
-                loop.scheduleWithFixedDelay(() -> turn(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        this.ticking = loop.scheduleWithFixedDelay(this::askForTick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     ClientConfig config() {
@@ -247,7 +248,15 @@ final class ClientLoop {
         }
     }
 
+    /** At most one tick waits, however long another thread keeps the turn. */
+    private void askForTick() {
+        if (tickWaits.compareAndSet(false, true)) {
+            turn(this::tick);
+        }
+    }
+
     private void tick() {
+        tickWaits.set(false);
         List.copyOf(connections.values()).forEach(connection -> connection.tick(now));
         if (closing || now - refreshAtNanos < 0) {
             return;

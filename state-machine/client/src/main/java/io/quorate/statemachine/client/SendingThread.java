@@ -12,12 +12,20 @@ import java.util.function.Supplier;
  */
 public final class SendingThread {
     private static final ScopedValue<Executor> SENDER = ScopedValue.newInstance();
+    private static final ScopedValue<Boolean> MAY_WAIT = ScopedValue.newInstance();
 
     private SendingThread() {}
 
     /** Runs work that never blocks. The executor sends its requests, together with all that are made until then. */
     public static void collect(Executor sender, Runnable work) {
-        ScopedValue.where(SENDER, sender).run(work);
+        Executor neverWaiting =
+                send -> sender.execute(() -> ScopedValue.where(MAY_WAIT, false).run(send));
+        ScopedValue.where(SENDER, neverWaiting).run(work);
+    }
+
+    /** Returns false while the executor of {@link #collect} sends. The engine may hold a lock over a write to a disk that hangs. */
+    public static boolean mayWaitForEngine() {
+        return MAY_WAIT.orElse(true);
     }
 
     /** Makes a request for which this thread is about to wait, and sends it. */
@@ -30,7 +38,8 @@ public final class SendingThread {
         }
     }
 
-    static Optional<Executor> current() {
+    /** Returns the executor that sends this thread's requests, if it has one. */
+    public static Optional<Executor> current() {
         return SENDER.isBound() ? Optional.of(SENDER.get()) : Optional.empty();
     }
 }

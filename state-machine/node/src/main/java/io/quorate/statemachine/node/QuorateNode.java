@@ -736,8 +736,8 @@ public final class QuorateNode implements AutoCloseable {
     private void dismiss(String why) {
         RatisShardHost serving = host;
         try {
-            if (serving
-                    != null) { // A recovery also removes its lost nodes, and closing the host would end their salvage.
+            // A recovery also removes its lost nodes, and closing the host would end their salvage.
+            if (serving != null) {
                 serving.shards().awaitSetAside();
             }
         } catch (InterruptedException closing) {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.store.batch;
 
+import io.quorate.statemachine.client.SendingThread;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.LogRecord;
@@ -115,7 +116,7 @@ public final class RaftBatcher {
             alone = turns.isAlone(inFlight.size());
         }
         refused.forEach(append -> append.answer(refusal(append, wasClosed)));
-        if (alone) {
+        if (alone && SendingThread.mayWaitForEngine()) {
             pump();
         } else {
             pumpLater();

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.store.batch;
 
+import io.quorate.statemachine.client.SendingThread;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.host.AppendListener;
@@ -115,6 +116,20 @@ class RaftBatcherTest {
 
     private List<Integer> sizes() {
         return inFlight.stream().map(Submitted::size).toList();
+    }
+
+    @Test
+    void threadThatServesSocketsLeavesTheSubmissionToAWorker() {
+        List<Runnable> workers = new ArrayList<>();
+        RaftBatcher alone = batcher(1 << 20, 1 << 20, new SubmissionTurns(6, workers::add));
+
+        SendingThread.collect(
+                Runnable::run,
+                () -> SendingThread.current().orElseThrow().execute(() -> alone.append(List.of(next(0, never())))));
+        assertThat(inFlight).isEmpty();
+
+        workers.removeFirst().run();
+        assertThat(inFlight).hasSize(1);
     }
 
     @Test
