@@ -10,10 +10,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -21,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Hands out named pools, timers and tasks, and ends those that are left when it stops. A part that may stop earlier than its owner
+ * Hands out named pools, timers, tasks and virtual threads, and ends those that are left when it stops. A part that may stop earlier than its owner
  * takes a {@link #child}. All threads are daemons, and none starts before it has work. The threads of a pool or timer carry its name and
  * a number. A {@link ThreadWatch} knows the work of each. Thread-safe.
  */
@@ -54,7 +57,10 @@ public final class ThreadOwner {
     private final CpuShortage cpu;
 
     /** The threads of this owner and its descendants that have been started and have not ended. */
-    private final Set<Owned> running = ConcurrentHashMap.newKeySet();
+    private final Set<Thread> running = ConcurrentHashMap.newKeySet();
+
+    /** Those of this owner's own tasks and virtual threads that its stop interrupts. */
+    private final Set<Thread> interruptible = ConcurrentHashMap.newKeySet();
 
     // Guarded by this. No other lock is taken while it is held.
     private final Set<ThreadOwner> children = new LinkedHashSet<>();
@@ -188,6 +194,41 @@ public final class ThreadOwner {
     }
 
     /**
+     * Starts a virtual thread, for work that only waits for the network or for time. Users' code, JNI and file I/O would hold one of the
+     * few carriers, and heartbeats, leases and deadlines must not wait for one. A stop interrupts the thread, and after a stop it is
+     * interrupted from the beginning. The {@link ThreadWatch} does not see it.
+     */
+    public Thread startVirtual(String name, Runnable work) {
+        Thread thread = Thread.ofVirtual().name(name).unstarted(() -> runOwned(Stop.INTERRUPT, work));
+        thread.setContextClassLoader(loader);
+        startOwned(thread, thread::start);
+        return thread;
+    }
+
+    /** Returns an executor that {@linkplain #startVirtual starts a virtual thread} for each task until the stop. The caller bounds their number. */
+    public Executor virtualThreads(String name) {
+        return virtualThreads(name, Integer.MAX_VALUE);
+    }
+
+    /** The same, but it also rejects a task while {@code maxRunning} others run. */
+    public Executor virtualThreads(String name, int maxRunning) {
+        Semaphore permits = new Semaphore(maxRunning);
+        return task -> {
+            if (stopped || !permits.tryAcquire()) {
+                throw new RejectedExecutionException(
+                        name + (stopped ? " has stopped" : " is at its limit of " + maxRunning));
+            }
+            startVirtual(name, () -> {
+                try {
+                    task.run();
+                } finally {
+                    permits.release();
+                }
+            });
+        };
+    }
+
+    /**
      * The executor itself interrupts these threads, if they are to be interrupted. The owner knows each from its creation, because the JDK's
      * pools start a thread without calling {@link Thread#start}.
      */
@@ -206,7 +247,7 @@ public final class ThreadOwner {
     /** A pool that is being shut down may have created a thread that it never starts. */
     private void poolEnded(ThreadPoolExecutor pool) {
         forget(pool);
-        for (Owned thread : running) {
+        for (Thread thread : running) {
             if (thread instanceof Worker worker
                     && worker.maker == pool.getThreadFactory()
                     && worker.getState() == Thread.State.NEW) {
@@ -264,9 +305,7 @@ public final class ThreadOwner {
             }
         });
         left.forEach(ThreadOwner::shutDown);
-        running.stream()
-                .filter(thread -> thread.owner() == this && thread.stop == Stop.INTERRUPT)
-                .forEach(Thread::interrupt);
+        interruptible.forEach(Thread::interrupt);
         parent.ifPresent(owner -> owner.forget(this));
     }
 
@@ -299,7 +338,7 @@ public final class ThreadOwner {
         stop();
         long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
         try {
-            for (List<Owned> left = others(); !left.isEmpty() && deadline - System.nanoTime() > 0; left = others()) {
+            for (List<Thread> left = others(); !left.isEmpty() && deadline - System.nanoTime() > 0; left = others()) {
                 for (Thread thread : left) {
                     TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
                 }
@@ -310,18 +349,46 @@ public final class ThreadOwner {
         return others().stream().map(Thread::getName).sorted().toList();
     }
 
-    private List<Owned> others() {
+    private List<Thread> others() {
         return running.stream()
                 .filter(thread -> thread != Thread.currentThread())
                 .toList();
     }
 
-    private void began(Owned thread) {
+    private void startOwned(Thread thread, Runnable start) {
+        began(thread);
+        try {
+            start.run();
+        } finally {
+            if (!thread.isAlive()) {
+                ended(thread);
+            }
+        }
+    }
+
+    private void runOwned(Stop stop, Runnable work) {
+        Thread thread = Thread.currentThread();
+        try {
+            began(thread); // A caller's own pool may have bypassed start.
+            if (stop == Stop.INTERRUPT) {
+                interruptible.add(thread);
+                if (stopped) {
+                    thread.interrupt();
+                }
+            }
+            work.run();
+        } finally {
+            interruptible.remove(thread);
+            ended(thread);
+        }
+    }
+
+    private void began(Thread thread) {
         running.add(thread);
         parent.ifPresent(owner -> owner.began(thread));
     }
 
-    private void ended(Owned thread) {
+    private void ended(Thread thread) {
         running.remove(thread);
         parent.ifPresent(owner -> owner.ended(thread));
     }
@@ -376,33 +443,14 @@ public final class ThreadOwner {
             setContextClassLoader(loader);
         }
 
-        ThreadOwner owner() {
-            return ThreadOwner.this;
-        }
-
         @Override
         public synchronized void start() {
-            began(this);
-            try {
-                super.start();
-            } finally {
-                if (getState() == State.NEW || getState() == State.TERMINATED) {
-                    ended(this);
-                }
-            }
+            startOwned(this, super::start);
         }
 
         @Override
         public void run() {
-            try {
-                began(this); // A caller's own pool may have bypassed start.
-                if (stopped && stop == Stop.INTERRUPT) {
-                    interrupt();
-                }
-                super.run();
-            } finally {
-                ended(this);
-            }
+            runOwned(stop, super::run);
         }
     }
 }

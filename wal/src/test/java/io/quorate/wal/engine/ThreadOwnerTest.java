@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -41,7 +42,7 @@ class ThreadOwnerTest {
         assertThat(owner.stopAndAwait()).isEmpty();
     }
 
-    private Work runningOn(ExecutorService pool) {
+    private Work runningOn(Executor pool) {
         Work work = new Work();
         pool.execute(work);
         work.began.join();
@@ -162,6 +163,57 @@ class ThreadOwnerTest {
         Work finishing = task(late, "finishing", Stop.FINISH);
         release.countDown();
         assertThat(finishing.interrupted.join()).isFalse();
+    }
+
+    @Test
+    void aStopInterruptsVirtualThreadsAndRejectsFurtherOnes() {
+        Executor threads = owner.child().virtualThreads("virtual");
+        Work work = runningOn(threads);
+        assertThat(work.began.join()).returns("virtual", Thread::getName).returns(true, Thread::isVirtual);
+
+        owner.stop();
+
+        assertThat(work.interrupted.join()).isTrue();
+        assertThatThrownBy(() -> threads.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
+        Work late = new Work();
+        owner.startVirtual("late", late);
+        assertThat(late.interrupted.join()).isTrue();
+    }
+
+    @Test
+    void aStopWaitsForAVirtualThreadThatIgnoresTheInterrupt() {
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        owner.child().startVirtual("deaf", end::join);
+
+        Thread.currentThread().interrupt(); // This ends the wait at once.
+        assertThat(owner.stopAndAwait()).containsExactly("deaf");
+        assertThat(Thread.interrupted()).isTrue();
+        end.complete(null);
+    }
+
+    @Test
+    void virtualThreadsAtTheirLimitRejectATaskUntilOneHasEnded() throws InterruptedException {
+        Executor threads = owner.virtualThreads("virtual", 2);
+        Thread first = runningOn(threads).began.join();
+        runningOn(threads);
+        assertThatThrownBy(() -> threads.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
+
+        first.interrupt();
+        first.join();
+
+        assertThat(runningOn(threads).interrupted).isNotDone();
+    }
+
+    @Test
+    void aVirtualThreadHasItsOwnersClassLoader() {
+        ClassLoader own = Thread.currentThread().getContextClassLoader();
+        Thread.currentThread().setContextClassLoader(new ClassLoader(own) {});
+        try {
+            assertThat(runningOn(owner.virtualThreads("virtual")).began.join().getContextClassLoader())
+                    .isSameAs(own);
+        } finally {
+            Thread.currentThread().setContextClassLoader(own);
+        }
     }
 
     @Test
