@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -37,7 +37,7 @@ class AbsentMemberTest {
     @TempDir
     private Path directory;
 
-    private HostConfig configure(HostConfig config) {
+    private NodeConfig configure(NodeConfig config) {
         return config.withRaft(RatisSettings.manyShards())
                 .withCheckpoints(Duration.ofDays(1), 1L << 40)
                 .withDiskReserve(reserveBytes);

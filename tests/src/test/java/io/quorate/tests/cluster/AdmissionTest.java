@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.raft.BatchLimits;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
@@ -42,19 +42,19 @@ class AdmissionTest {
     @TempDir
     Path directory;
 
-    private static HostConfig narrow(HostConfig config) {
+    private static NodeConfig narrow(NodeConfig config) {
         BatchLimits limits = new BatchLimits(4096, 4096, 1, 1, QUEUE, 1 << 20);
         return config.withRaft(config.raft().withBatches(limits));
     }
 
-    private static HostConfig twoAtOnce(HostConfig config) {
+    private static NodeConfig twoAtOnce(NodeConfig config) {
         return config.withRaft(
                 slowToGiveUp(config).raft().withBatches(new BatchLimits(4096, 4096, 1, 2, QUEUE, 1 << 20)));
     }
 
     /** A leader that goes on leading for some seconds when it hears of nobody: longer than it takes to stop the others. */
-    private static HostConfig slowToGiveUp(HostConfig config) {
-        HostConfig narrow = narrow(config);
+    private static NodeConfig slowToGiveUp(NodeConfig config) {
+        NodeConfig narrow = narrow(config);
         return narrow.withRaft(narrow.raft().withElectionTimeout(Duration.ofSeconds(10), Duration.ofSeconds(12)));
     }
 

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -65,8 +65,8 @@ class BoundedStalenessTest {
         partition.close();
     }
 
-    private static HostConfig patientThird(HostConfig config) {
-        boolean third = config.self().node().value().equals(FOLLOWER);
+    private static NodeConfig patientThird(NodeConfig config) {
+        boolean third = config.node().value().equals(FOLLOWER);
         return third
                 ? config.withRaft(config.raft().withElectionTimeout(Duration.ofMinutes(3), Duration.ofMinutes(5)))
                 : config;

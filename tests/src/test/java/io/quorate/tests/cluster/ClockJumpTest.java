@@ -52,7 +52,7 @@ class ClockJumpTest {
         cluster = new InProcessCluster(
                 directory,
                 List.of(Ledger::new),
-                config -> config.withWallClock(clockOf(config.self().node().value())));
+                config -> config.withWallClock(clockOf(config.node().value())));
     }
 
     @AfterEach

@@ -7,7 +7,7 @@ import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.ClientThreads;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.raft.BatchLimits;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.raft.metrics.RatisMetricsBridge;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.statemachine.store.metrics.MetricName;
@@ -57,7 +57,7 @@ class ConnectionSharingTest {
         }
     }
 
-    private static HostConfig pipeline(HostConfig config, int batches) {
+    private static NodeConfig pipeline(NodeConfig config, int batches) {
         BatchLimits usual = BatchLimits.DEFAULT;
         return config.withRaft(config.raft()
                 .withBatches(new BatchLimits(

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -32,7 +32,7 @@ class DamagedLogTest {
     Path directory;
 
     /** Small segments, of which few stay in memory, and all on the disk while the follower lacks them. */
-    private static HostConfig rememberingLittle(HostConfig config) {
+    private static NodeConfig rememberingLittle(NodeConfig config) {
         return config.withRaft(SmallSegments.keeping(40, 1L << 30)).withCheckpoints(Duration.ofDays(1), 1L << 40);
     }
 

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.raft.GrpcWiring;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.store.StateStoreException;
-import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -54,7 +53,7 @@ class FailedStartTest {
     Path directory;
 
     /** What stands in the way of the next start. */
-    private UnaryOperator<HostConfig> obstacle = UnaryOperator.identity();
+    private UnaryOperator<NodeConfig> obstacle = UnaryOperator.identity();
 
     private interface Scenario {
         void run(InProcessCluster cluster, ShardDescriptor first, ShardDescriptor second) throws IOException;
@@ -100,15 +99,15 @@ class FailedStartTest {
     @Test
     void whenItsDirectoryIsOfAnotherCluster() throws IOException {
         withStoppedNode((cluster, first, second) -> {
-            obstacle = config -> config(config, new ClusterId(UUID.randomUUID()), config.stores());
-            assertThatThrownBy(() -> cluster.start(NODE)).hasStackTraceContaining("belongs to cluster");
+            assertThatThrownBy(() -> cluster.startIn(new ClusterId(UUID.randomUUID()), NODE))
+                    .hasStackTraceContaining("belongs to cluster");
         });
     }
 
     @Test
     void whenOneOfItsShardsCannotBeOpened() throws IOException {
         withStoppedNode((cluster, first, second) -> {
-            obstacle = config -> config(config, config.cluster(), (live, checkpoint) -> {
+            obstacle = config -> config.withStores((live, checkpoint) -> {
                 if (live.endsWith(second.groupId().toString())) {
                     throw new StateStoreException("planted");
                 }
@@ -123,7 +122,7 @@ class FailedStartTest {
     @Test
     void aShardThatCannotBeOpenedAgainIsOpenedOnceItCan() throws IOException {
         AtomicBoolean broken = new AtomicBoolean();
-        obstacle = config -> config(config, config.cluster(), (live, checkpoint) -> {
+        obstacle = config -> config.withStores((live, checkpoint) -> {
             if (broken.get()) {
                 throw new StateStoreException("planted");
             }
@@ -169,7 +168,7 @@ class FailedStartTest {
     @RaftOnly("sends a message of Ratis")
     void aCheckpointThatArrivesWhileAShardOpensIsRefusedAndTheShardOpens() throws IOException {
         AtomicReference<Runnable> whileOpening = new AtomicReference<>(() -> {});
-        obstacle = config -> config(config, config.cluster(), (live, checkpoint) -> {
+        obstacle = config -> config.withStores((live, checkpoint) -> {
             whileOpening.getAndSet(() -> {}).run();
             return config.stores().open(live, checkpoint);
         });
@@ -207,20 +206,5 @@ class FailedStartTest {
         } finally {
             channel.shutdownNow();
         }
-    }
-
-    private static HostConfig config(HostConfig config, ClusterId cluster, StateStoreFactory stores) {
-        return new HostConfig(
-                cluster,
-                config.self(),
-                config.address(),
-                config.dataDirectory(),
-                stores,
-                config.applications(),
-                config.raft(),
-                config.disk(),
-                config.tls(),
-                config.chunks(),
-                config.wallClock());
     }
 }

@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.raft.BatchLimits;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
@@ -44,7 +44,7 @@ class GatheredEntriesTest {
     }
 
     /** A record is a Raft entry. */
-    private static HostConfig single(HostConfig config) {
+    private static NodeConfig single(NodeConfig config) {
         return config.withRaft(config.raft().withBatches(new BatchLimits(4096, 4096, 1, 64, 64, 1 << 20)));
     }
 

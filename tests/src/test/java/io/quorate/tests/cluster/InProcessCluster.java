@@ -5,7 +5,7 @@ import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.raft.ApplicationCatalog;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
@@ -18,8 +18,10 @@ import io.quorate.statemachine.service.ServedNode;
 import io.quorate.statemachine.service.ShardLocator;
 import io.quorate.statemachine.service.ShipService;
 import io.quorate.statemachine.service.StreamLimits;
+import io.quorate.statemachine.shard.lifecycle.DiskSettings;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.store.hosted.ManagedShard;
+import io.quorate.statemachine.store.identity.NodeIdentity;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
@@ -31,12 +33,15 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.LogStatus;
+import io.quorate.wal.membership.MembershipPreset;
 import io.quorate.wal.resource.HeapShares;
+import io.quorate.wal.stripe.chunk.ChunkNodes;
 import io.quorate.wal.stripe.chunk.NodeChunks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -63,7 +68,7 @@ public final class InProcessCluster implements AutoCloseable {
     private final Path directory;
     private final ClusterId cluster = new ClusterId(UUID.randomUUID());
     private final Function<String, List<Supplier<Application>>> applications;
-    private final UnaryOperator<HostConfig> tuning;
+    private final UnaryOperator<NodeConfig> tuning;
     private final Map<String, ServerInterceptor> interceptors = new TreeMap<>();
     private final RocksDbStateStoreFactory stores = new RocksDbStateStoreFactory(RocksDbMemory.lan());
     private final Map<String, Peer> peers = new TreeMap<>();
@@ -71,7 +76,7 @@ public final class InProcessCluster implements AutoCloseable {
     private Consensus consensus = Partition.engine();
 
     public InProcessCluster(
-            Path directory, List<Supplier<Application>> applications, UnaryOperator<HostConfig> tuning) {
+            Path directory, List<Supplier<Application>> applications, UnaryOperator<NodeConfig> tuning) {
         this(directory, node -> applications, tuning);
     }
 
@@ -79,7 +84,7 @@ public final class InProcessCluster implements AutoCloseable {
     public InProcessCluster(
             Path directory,
             Function<String, List<Supplier<Application>>> applications,
-            UnaryOperator<HostConfig> tuning) {
+            UnaryOperator<NodeConfig> tuning) {
         this.directory = directory;
         this.applications = applications;
         this.tuning = tuning;
@@ -158,18 +163,31 @@ public final class InProcessCluster implements AutoCloseable {
     }
 
     public RatisShardHost start(String node) {
+        return startIn(cluster, node);
+    }
+
+    /** Starts a node as part of the given cluster, which need not be the one of its directory. */
+    public RatisShardHost startIn(ClusterId claimed, String node) {
         Peer peer = peers.get(node);
-        HostConfig config = HostConfig.lan(
-                cluster,
-                peer.id(),
+        NodeConfig config = new NodeConfig(
+                peer.id().node(),
+                peer.address(),
                 peer.address(),
                 directory(node),
                 stores,
-                ApplicationCatalog.of(applications.apply(node)));
-        RatisSettings patient = config.raft().withElectionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(2));
+                ApplicationCatalog.of(applications.apply(node)),
+                RatisSettings.lan().withElectionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(2)),
+                DiskSettings.DEFAULT,
+                Optional.empty(),
+                MembershipPreset.LAN,
+                List.of(),
+                Optional.empty(),
+                ChunkNodes.NONE,
+                InstantSource.system());
         try {
             RatisShardHost host = new RatisShardHost(
-                    tuning.apply(config.withRaft(patient)),
+                    tuning.apply(config),
+                    new NodeIdentity(peer.id().node(), peer.id().incarnation(), Optional.of(claimed)),
                     shards -> services(node, shards),
                     Optional.empty(),
                     Periods.REAL,

@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.raft.BatchLimits;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
@@ -37,12 +37,12 @@ class LargestEntryTest {
     @TempDir
     Path directory;
 
-    private static BatchLimits limits(HostConfig config) {
+    private static BatchLimits limits(NodeConfig config) {
         int largest = config.raft().appenderBytes() - MARGIN;
         return new BatchLimits(largest, largest, RECORDS, 4, 1 << 16, 64 << 20);
     }
 
-    private static HostConfig largest(HostConfig config) {
+    private static NodeConfig largest(NodeConfig config) {
         return config.withRaft(config.raft().withBatches(limits(config)));
     }
 

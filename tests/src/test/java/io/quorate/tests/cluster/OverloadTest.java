@@ -6,7 +6,7 @@ import io.quorate.statemachine.client.BackPressure;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.raft.BatchLimits;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
@@ -106,7 +106,7 @@ class OverloadTest {
         capacity.acquireUninterruptibly();
     }
 
-    private static HostConfig narrow(HostConfig config) {
+    private static NodeConfig narrow(NodeConfig config) {
         BatchLimits limits = new BatchLimits(4096, 4096 * BATCH, BATCH, IN_FLIGHT, QUEUE, 1 << 20);
         return config.withRaft(config.raft().withBatches(limits));
     }

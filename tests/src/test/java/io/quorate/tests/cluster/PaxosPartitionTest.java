@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -38,13 +38,13 @@ class PaxosPartitionTest {
     @TempDir
     Path directory;
 
-    private InProcessCluster cluster(UnaryOperator<HostConfig> tuning) {
+    private InProcessCluster cluster(UnaryOperator<NodeConfig> tuning) {
         return new InProcessCluster(directory, List.of(Ledger::new), tuning).using(PartitionedPaxos.ENGINE);
     }
 
     /** The first node takes a minute to notice that it is cut off, so that no clock decides. */
-    private static HostConfig patientFirst(HostConfig config) {
-        return config.self().node().value().equals("n1")
+    private static NodeConfig patientFirst(NodeConfig config) {
+        return config.node().value().equals("n1")
                 ? config.withRaft(config.raft().withElectionTimeout(PATIENCE, PATIENCE.multipliedBy(2)))
                 : config;
     }

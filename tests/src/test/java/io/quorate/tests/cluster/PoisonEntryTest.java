@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -73,7 +73,7 @@ class PoisonEntryTest {
     }
 
     /** Small segments, so that a checkpoint purges the log. A periodic one could heal a replica before the test has seen it halt. */
-    private static HostConfig forgetful(HostConfig config) {
+    private static NodeConfig forgetful(NodeConfig config) {
         return config.withRaft(SmallSegments.keeping(1, 1L << 20)).withCheckpoints(Duration.ofHours(1), 1 << 20);
     }
 

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.raft.BatchLimits;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.raft.RatisSettings;
-import io.quorate.statemachine.shard.lifecycle.DiskSettings;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
@@ -105,7 +104,7 @@ class PurgeOrderTest {
     }
 
     /** Small segments, nothing kept behind a checkpoint, none of its own accord. */
-    private HostConfig forgetful(HostConfig config) {
+    private NodeConfig forgetful(NodeConfig config) {
         RatisSettings small = new RatisSettings(
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(2),
@@ -117,18 +116,11 @@ class PurgeOrderTest {
                 1L << 30,
                 new BatchLimits(16 << 10, 16 << 10, 1, 4, 4096, 4 << 20),
                 RatisSettings.lan().sendDelay());
-        return new HostConfig(
-                config.cluster(),
-                config.self(),
-                config.address(),
-                config.dataDirectory(),
-                (live, checkpoint) -> new LateStore(config.stores().open(live, checkpoint), this::untilDurable),
-                config.applications(),
-                small,
-                new DiskSettings(Duration.ofDays(1), 1L << 40, 0),
-                config.tls(),
-                config.chunks(),
-                config.wallClock());
+        return config.withStores(
+                        (live, checkpoint) -> new LateStore(config.stores().open(live, checkpoint), this::untilDurable))
+                .withRaft(small)
+                .withCheckpoints(Duration.ofDays(1), 1L << 40)
+                .withDiskReserve(0);
     }
 
     private static void fill(ManagedShard shard) {

@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.raft.BatchLimits;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
@@ -51,7 +51,7 @@ class ReturningPeerTest {
     private String cutOff;
     private String returning;
 
-    private static HostConfig smallMessages(HostConfig config) {
+    private static NodeConfig smallMessages(NodeConfig config) {
         RatisSettings small = new RatisSettings(
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(2),

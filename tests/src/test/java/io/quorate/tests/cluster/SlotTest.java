@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.codahale.metrics.Gauge;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.statemachine.store.hosted.SlotStatus;
 import io.quorate.topology.Peer;
@@ -43,7 +43,7 @@ class SlotTest {
     @TempDir
     Path directory;
 
-    static HostConfig forgetful(HostConfig config) {
+    static NodeConfig forgetful(NodeConfig config) {
         return config.withRaft(SmallSegments.keeping(10, 1L << 20)).withCheckpoints(Duration.ofMillis(300), 1 << 20);
     }
 

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
@@ -59,8 +59,8 @@ class StaleReadTest {
     }
 
     /** The first node, leading, waits a minute for its followers before it gives up. */
-    private static HostConfig patientFirst(HostConfig config) {
-        boolean first = config.self().node().value().equals("n1");
+    private static NodeConfig patientFirst(NodeConfig config) {
+        boolean first = config.node().value().equals("n1");
         return config.withRaft(
                 config.raft().withElectionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(first ? 60 : 2)));
     }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.raft.BatchLimits;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.hosted.ManagedShard;
@@ -162,7 +162,7 @@ class StandbyTest {
         }
     }
 
-    private static HostConfig forgetful(HostConfig config) {
+    private static NodeConfig forgetful(NodeConfig config) {
         RatisSettings small = new RatisSettings(
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(2),

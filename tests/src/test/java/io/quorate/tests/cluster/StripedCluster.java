@@ -7,7 +7,7 @@ import io.quorate.statemachine.node.stripe.ChunkHost;
 import io.quorate.statemachine.node.stripe.GrpcChunkNodes;
 import io.quorate.statemachine.node.stripe.ShardObjects;
 import io.quorate.statemachine.node.stripe.StripeKeeper;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
@@ -71,19 +71,8 @@ final class StripedCluster implements AutoCloseable {
         return nodes.id();
     }
 
-    private HostConfig tuned(HostConfig config) {
-        return new HostConfig(
-                config.cluster(),
-                config.self(),
-                config.address(),
-                config.dataDirectory(),
-                config.stores(),
-                config.applications(),
-                SmallSegments.keeping(10, 1 << 20),
-                config.disk(),
-                config.tls(),
-                chunks,
-                config.wallClock());
+    private NodeConfig tuned(NodeConfig config) {
+        return config.withRaft(SmallSegments.keeping(10, 1 << 20)).withChunks(chunks);
     }
 
     static ConditionFactory patiently(String what) {

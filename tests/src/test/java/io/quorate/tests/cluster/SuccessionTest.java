@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardDescriptor;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ class SuccessionTest {
     @Test
     void withElectionTimeoutsOfAnHourALeaderIsFoundWhenTheLastOneEnds() {
         AtomicBoolean patient = new AtomicBoolean();
-        UnaryOperator<HostConfig> tuning = config -> patient.get()
+        UnaryOperator<NodeConfig> tuning = config -> patient.get()
                 ? config.withRaft(config.raft().withElectionTimeout(NEVER, NEVER.multipliedBy(2)))
                 : config;
         try (InProcessCluster cluster = new InProcessCluster(directory, List.of(Ledger::new), tuning)) {

@@ -3,7 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
@@ -37,7 +37,7 @@ class TailTest {
     Path directory;
 
     /** Small segments, few of them kept. */
-    private static HostConfig forgetful(HostConfig config) {
+    private static NodeConfig forgetful(NodeConfig config) {
         return config.withRaft(SmallSegments.keeping(20, 1L << 30)).withCheckpoints(Duration.ofHours(1), 1 << 30);
     }
 

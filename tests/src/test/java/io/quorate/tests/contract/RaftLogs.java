@@ -1,6 +1,6 @@
 package io.quorate.tests.contract;
 
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.tests.cluster.InProcessCluster;
 import io.quorate.tests.cluster.LeaderEpoch;
 import io.quorate.tests.cluster.Ledger;
@@ -33,7 +33,7 @@ final class RaftLogs implements AutoCloseable {
     }
 
     /** A leader goes on leading for seconds when it hears of nobody: longer than it takes to remove the others. */
-    private static HostConfig slowToGiveUp(HostConfig config) {
+    private static NodeConfig slowToGiveUp(NodeConfig config) {
         return config.withRaft(config.raft().withElectionTimeout(Duration.ofSeconds(2), Duration.ofSeconds(5)));
     }
 

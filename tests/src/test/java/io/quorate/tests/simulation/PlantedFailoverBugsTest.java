@@ -68,7 +68,7 @@ class PlantedFailoverBugsTest {
     @Test
     void aLostNodeThatIgnoresTheFactsIsCaught() throws Exception {
         Patch bug = inStateMachine(
-                "shard", "shard.lifecycle.SoleProcess", "authority.facts().lost().contains(config.self())", "false");
+                "shard", "shard.lifecycle.SoleProcess", "authority.facts().lost().contains(self)", "false");
 
         assertThat(SLEEPER.failureOf("shardsServeWithoutTheMetadataUntilTheirNodeIsDeclaredLost", bug, directory))
                 .contains("the start of a lost node");

@@ -3,7 +3,7 @@ package io.quorate.tests.solo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.tests.cluster.InProcessCluster;
@@ -63,7 +63,7 @@ class SoloEngineTest extends ReplicatedLogContract {
         cluster.close();
     }
 
-    private static HostConfig keepingLittleLog(HostConfig config) {
+    private static NodeConfig keepingLittleLog(NodeConfig config) {
         RatisSettings lan = config.raft();
         return config.withRaft(new RatisSettings(
                         lan.electionTimeoutMin(),

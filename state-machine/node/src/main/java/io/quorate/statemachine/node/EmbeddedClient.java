@@ -6,6 +6,7 @@ import io.quorate.statemachine.client.NodeLink;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.net.SenderHeader;
 import io.quorate.statemachine.cluster.bootstrap.ClusterBootstrap;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.service.ClientService;
 import io.quorate.statemachine.service.LocalLink;
 import java.util.LinkedHashSet;

@@ -8,6 +8,7 @@ import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.cluster.ship.ShippingConfig;
 import io.quorate.statemachine.node.ops.ExpectedModules;
 import io.quorate.statemachine.raft.ApplicationCatalog;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.rocksdb.NodeStores;
@@ -28,10 +29,12 @@ import io.quorate.wal.archive.AllowedPlaces;
 import io.quorate.wal.io.Cleanup;
 import io.quorate.wal.membership.MembershipPreset;
 import io.quorate.wal.resource.HeapShares;
+import io.quorate.wal.stripe.chunk.ChunkNodes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -188,16 +191,10 @@ public final class NodeBuilder {
     }
 
     NodeExtras extras() {
-        if (initialPeers.isEmpty() && initialShards.isEmpty() && initialRoutes.isEmpty()) {
-            return new NodeExtras(Optional.empty(), interceptor, expectedModules, periods, heap, allowAnybody);
-        }
-        return new NodeExtras(
-                Optional.of(new BootstrapPlan(initialPeers, initialShards, initialRoutes)),
-                interceptor,
-                expectedModules,
-                periods,
-                heap,
-                allowAnybody);
+        Optional<BootstrapPlan> plan = initialPeers.isEmpty() && initialShards.isEmpty() && initialRoutes.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new BootstrapPlan(initialPeers, initialShards, initialRoutes));
+        return new NodeExtras(plan, interceptor, shipping(), expectedModules, periods, heap, allowAnybody);
     }
 
     /** Sizes RocksDB's caches and write buffers; the default is {@link RocksDbMemory#forMachine}. It has no effect with {@link #stores}. */
@@ -357,9 +354,10 @@ public final class NodeBuilder {
                 raft,
                 disk,
                 tls,
-                shipping(),
                 membership,
                 seeds,
-                access);
+                access,
+                ChunkNodes.NONE,
+                InstantSource.system());
     }
 }

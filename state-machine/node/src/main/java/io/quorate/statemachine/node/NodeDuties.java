@@ -24,6 +24,7 @@ import io.quorate.statemachine.node.watch.NoteOutbox;
 import io.quorate.statemachine.node.watch.NoteSources;
 import io.quorate.statemachine.node.watch.PassingFailures;
 import io.quorate.statemachine.node.watch.StandingWatch;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.store.identity.NodeDirectory;

@@ -1,7 +1,9 @@
 package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
+import io.quorate.statemachine.cluster.ship.ShippingConfig;
 import io.quorate.statemachine.node.ops.ExpectedModules;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.wal.resource.HeapShares;
 import java.util.Optional;
@@ -16,6 +18,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 record NodeExtras(
         Optional<BootstrapPlan> bootstrap,
         Optional<ServerInterceptor> interceptor,
+        ShippingConfig shipping,
         ExpectedModules modules,
         Periods periods,
         HeapShares heap,

@@ -10,6 +10,7 @@ import io.quorate.statemachine.node.stripe.ChunkSurveys;
 import io.quorate.statemachine.node.stripe.GrpcChunkNodes;
 import io.quorate.statemachine.node.stripe.StripeKeeper;
 import io.quorate.statemachine.node.watch.ChunkHosts;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.period.Periods;

@@ -53,7 +53,7 @@ import io.quorate.statemachine.node.watch.OutboxFile;
 import io.quorate.statemachine.node.watch.StandbyTakeover;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.GrpcWiring;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.raft.TlsManagers;
 import io.quorate.statemachine.raft.compat.RatisCompatibility;
@@ -181,7 +181,8 @@ public final class QuorateNode implements AutoCloseable {
 
     /** How shards begin to be served; a test may make that last. */
     interface HostOpening {
-        RatisShardHost open(HostConfig config, Function<RatisShardHost, GrpcServices.Customizer> services)
+        RatisShardHost open(
+                NodeConfig config, NodeIdentity identity, Function<RatisShardHost, GrpcServices.Customizer> services)
                 throws IOException;
     }
 
@@ -297,11 +298,11 @@ public final class QuorateNode implements AutoCloseable {
                     InstantSource.system());
             this.notes = new NoteSources(new Self(), outbox, metadata, setAside);
             this.stripes = new NodeStripes(config, new Self(), connector, outbox, notes::scrubbed, background);
-            this.shippers = new StandbyShippers(config.tls(), config.shipping(), new SecureRandom(), background);
+            this.shippers = new StandbyShippers(config.tls(), extras.shipping(), new SecureRandom(), background);
             this.operations = new NodeOperations(
                     new Self(),
                     config.applications(),
-                    new PreloadOperations(config.shipping()::openArchive),
+                    new PreloadOperations(extras.shipping()::openArchive),
                     shippers,
                     access,
                     connector.shared());
@@ -346,7 +347,7 @@ public final class QuorateNode implements AutoCloseable {
             this.cursorKey = new CursorKeyModule(new ClusterCursorKey(directory.path(), client::another));
             modules.attach(cursorKey);
             modules.attach(duties);
-            this.takeover = config.shipping().promoteAfter().map(after -> new StandbyTakeover(after, System::nanoTime));
+            this.takeover = extras.shipping().promoteAfter().map(after -> new StandbyTakeover(after, System::nanoTime));
             this.transitions = background.timer(config.node() + "-transition", Stop.INTERRUPT);
             transitions.setKeepAliveTime(10, TimeUnit.SECONDS);
             transitions.allowCoreThreadTimeOut(true);
@@ -424,8 +425,9 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private static HostOpening opening(NodeConfig config, NodeExtras extras) {
-        return (hosting, services) -> new RatisShardHost(
+        return (hosting, identity, services) -> new RatisShardHost(
                 hosting,
+                identity,
                 services,
                 Optional.of(new AddressExchange.Settings(config.address(), config.seeds())),
                 extras.periods(),
@@ -447,7 +449,7 @@ public final class QuorateNode implements AutoCloseable {
             serveOperators();
             log.info("[{}] waits at {} to become part of a cluster", config.node(), config.listen());
         }
-        Preflight.logInBackground(config.node(), background, found -> StartWarnings.collect(config, found));
+        Preflight.logInBackground(config.node(), background, found -> StartWarnings.collect(config, extras.shipping(), found));
         duties.schedule();
         stripes.start(extras.periods());
         bootstrap.ifPresent(ClusterBootstrap::start);
@@ -564,20 +566,10 @@ public final class QuorateNode implements AutoCloseable {
 
     private void serve(ClusterId cluster) throws IOException {
         directory.keepCopy();
-        HostConfig hosting = new HostConfig(
-                cluster,
-                identity().peer(),
-                config.listen(),
-                config.dataDirectory(),
-                config.stores(),
-                config.applications().preparedBy(cursorKey::supply),
-                config.raft(),
-                config.disk(),
-                config.tls(),
-                stripes.chunkNodes(),
-                InstantSource.system());
+        NodeConfig hosting = config.withApplications(config.applications().preparedBy(cursorKey::supply))
+                .withChunks(stripes.chunkNodes());
         try {
-            host = opening.open(hosting, shards -> services(cluster, shards));
+            host = opening.open(hosting, identity(), shards -> services(cluster, shards));
         } finally {
             starting = Optional.empty();
         }

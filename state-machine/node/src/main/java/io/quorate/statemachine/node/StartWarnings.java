@@ -1,6 +1,8 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.cluster.ship.ShippingConfig;
 import io.quorate.statemachine.node.check.Preflight;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.raft.TlsFiles;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -14,7 +16,7 @@ final class StartWarnings {
 
     private StartWarnings() {}
 
-    static void collect(NodeConfig config, Preflight found) {
+    static void collect(NodeConfig config, ShippingConfig shipping, Preflight found) {
         String advertised = hostOf(config.address());
         found.advertised(advertised);
         config.tls().ifPresent(files -> found.certificate(files, advertised));
@@ -23,13 +25,12 @@ final class StartWarnings {
                     + " may administer the cluster and speak as one of its nodes, because it has no "
                     + (isMutual(config) ? "access policy" : "mutual TLS"));
         }
-        config.shipping()
-                .promoteAfter()
+        shipping.promoteAfter()
                 .filter(silence -> silence.compareTo(MIN_SAFE_SILENCE) < 0)
                 .ifPresent(silence -> found.warn("standbys promote themselves after " + silence.toMillis()
                         + " ms, so one may replace a primary that is only reconnecting; allow at least "
                         + MIN_SAFE_SILENCE.toSeconds() + " s"));
-        found.places("archivePlaces", config.shipping().archivePlaces().orElse(List.of()));
+        found.places("archivePlaces", shipping.archivePlaces().orElse(List.of()));
     }
 
     /** Refuses a port at which callers from other machines could do everything without having a role. */

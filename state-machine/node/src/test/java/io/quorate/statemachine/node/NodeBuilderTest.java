@@ -7,14 +7,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.statemachine.cluster.ship.ShippingConfig;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.raft.ApplicationCatalog;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.shard.lifecycle.DiskSettings;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.membership.MembershipPreset;
+import io.quorate.wal.stripe.chunk.ChunkNodes;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -33,6 +36,7 @@ class NodeBuilderTest {
         NodeConfig config = builder.config(STORES);
 
         assertThat(config.applications().names()).containsExactly("kv", "log");
+        assertThat(builder.extras().shipping()).isEqualTo(ShippingConfig.NONE);
         assertThat(config)
                 .isEqualTo(new NodeConfig(
                         new NodeId("n1"),
@@ -44,17 +48,18 @@ class NodeBuilderTest {
                         RatisSettings.lan(),
                         new DiskSettings(Duration.ofSeconds(60), 512 << 20, 64 << 20),
                         Optional.empty(),
-                        ShippingConfig.NONE,
                         MembershipPreset.LAN,
                         List.of(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        ChunkNodes.NONE,
+                        InstantSource.system()));
     }
 
     @Test
     void thePlacesOfArchivesOutlastALaterShippingConfiguration() {
         builder.archivePlaces(List.of("s3://bucket/archive")).shipping(ShippingConfig.NONE);
 
-        assertThat(builder.config(STORES).shipping().archivePlaces()).contains(List.of("s3://bucket/archive"));
+        assertThat(builder.extras().shipping().archivePlaces()).contains(List.of("s3://bucket/archive"));
         assertThatIllegalArgumentException().isThrownBy(() -> builder.archivePlaces(List.of("relative")));
     }
 
@@ -76,6 +81,7 @@ class NodeBuilderTest {
                 .membership(MembershipPreset.WAN)
                 .seeds(seeds);
 
+        assertThat(builder.extras().shipping()).isEqualTo(shipping);
         assertThat(builder.config(STORES))
                 .isEqualTo(new NodeConfig(
                         new NodeId("n1"),
@@ -87,10 +93,11 @@ class NodeBuilderTest {
                         RatisSettings.manyShards(),
                         new DiskSettings(Duration.ofSeconds(5), 6 << 20, 7),
                         Optional.of(tls),
-                        shipping,
                         MembershipPreset.WAN,
                         seeds,
-                        Optional.empty()));
+                        Optional.empty(),
+                        ChunkNodes.NONE,
+                        InstantSource.system()));
     }
 
     @Test

@@ -51,8 +51,9 @@ class StartingPortTest {
                 QuorateNode node = OpenedNodes.start(
                         QuorateNode.builder(name.value(), address, directory),
                         stores,
-                        (hosting, services) -> new RatisShardHost(
+                        (hosting, identity, services) -> new RatisShardHost(
                                 hosting,
+                                identity,
                                 host -> {
                                     whileStarting.add(catchThrowableOfType(AdminException.class, this::greet));
                                     return services.apply(host);

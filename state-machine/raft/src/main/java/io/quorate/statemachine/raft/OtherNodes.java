@@ -7,6 +7,7 @@ import io.quorate.statemachine.raft.group.RatisConnections;
 import io.quorate.statemachine.raft.heartbeat.SharedHeartbeats;
 import io.quorate.statemachine.raft.replication.PromptAppenders;
 import io.quorate.statemachine.shard.NodeExecutors;
+import io.quorate.statemachine.shard.lifecycle.HostContext;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.statemachine.shard.peer.NodeWatch;
 import io.quorate.statemachine.shard.peer.PeerLinks;
@@ -57,23 +58,17 @@ final class OtherNodes implements NodeWatch {
     }
 
     /** Looks at nobody, and tells nobody of the leaders here, until {@link #start}. */
-    OtherNodes(
-            HostConfig config,
-            GrpcPeerCalls calls,
-            RatisConnections ratis,
-            RatisDialer dialer,
-            Shards shards,
-            NodeExecutors executors) {
+    OtherNodes(RatisSettings raft, HostContext host, RatisConnections ratis, RatisDialer dialer, Shards shards) {
         this.dialer = dialer;
-        this.self = config.self().toString();
-        this.calls = calls;
+        this.self = host.self().toString();
+        this.calls = host.peers();
         this.ratis = ratis;
         this.shards = shards;
-        this.executors = executors;
+        this.executors = host.executors();
         this.heartbeats = new SharedHeartbeats(
-                config.cluster(),
-                config.raft().pace(),
-                config.raft().hasDefaultTimeouts(),
+                host.cluster(),
+                raft.pace(),
+                raft.hasDefaultTimeouts(),
                 calls::heartbeat,
                 executors.threads().cpu());
         this.links = new PeerLinks(

@@ -79,7 +79,7 @@ import org.slf4j.LoggerFactory;
 final class RatisEngine implements PortEngine, OtherNodes.Shards {
     private static final Logger log = LoggerFactory.getLogger(RatisEngine.class);
 
-    private final HostConfig config;
+    private final NodeConfig config;
     private final Supplier<GrpcServices.Customizer> services;
     private final FramePort frames;
     private final HostContext host;
@@ -107,14 +107,14 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     /** Null until {@link #listen} has built it. */
     private volatile RaftServer server;
 
-    RatisEngine(HostConfig config, Supplier<GrpcServices.Customizer> services, FramePort frames, HostContext host)
+    RatisEngine(NodeConfig config, Supplier<GrpcServices.Customizer> services, FramePort frames, HostContext host)
             throws IOException {
         this.frames = frames;
         this.config = config;
         this.services = services;
         this.host = host;
         this.divisionThreads = new DivisionThreads(
-                config.self().toString(), threads -> all().anyMatch(group -> group.runsIn(threads)));
+                host.self().toString(), threads -> all().anyMatch(group -> group.runsIn(threads)));
         sync.limitSnapshots(host.room());
         this.cpu = host.threads().cpu();
         this.crowd = new ElectionCrowd(cpu::slowdown);
@@ -131,7 +131,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         this.clock = RunningClock.system(
                 settings.tickMillis(), settings.electionTimeoutMax().toMillis());
         this.directory = new RaftDirectory(host.directory(), settings.appenderBytes());
-        Executor pool = host.threads().cachedPool(config.self().node() + "-raft", Stop.FINISH);
+        Executor pool = host.threads().cachedPool(host.self().node() + "-raft", Stop.FINISH);
         this.resources = new GroupResources(
                 ticker,
                 pool,
@@ -141,7 +141,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         directory.reveal();
         this.checkpoints = new CheckpointService(host, this::find, pool);
         host.transport().serve(checkpoints); // Before the port opens, or a leader would take this node for an old one.
-        this.nodes = new OtherNodes(config, host.peers(), connections, dialer, this, host.executors());
+        this.nodes = new OtherNodes(config.raft(), host, connections, dialer, this);
         this.node = new RatisNode(
                 this::server,
                 sync,
@@ -162,9 +162,9 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 settings.startPatience(),
                 frames.dialer(Delivery.OWN_THREAD));
         this.starting = new StartingPort(
-                GrpcWiring.listenAddress(config.address()),
+                GrpcWiring.listenAddress(config.listen()),
                 host.threads(),
-                config.self().node() + "-starting");
+                host.self().node() + "-starting");
         frames.beforeBind(starting::close);
     }
 
@@ -197,7 +197,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 own,
                 List.of(absent, new RatisRoles(this::server), new TermProbes(this::server)));
         sync.install(parameters);
-        new RaftRecipientCheck(config.self()).install(parameters);
+        new RaftRecipientCheck(host.self()).install(parameters);
         nodes.share(parameters);
         for (UUID group : host.groupsToKeepClosed()) {
             directory.hide(group);
@@ -211,13 +211,13 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         crowd.setGroups(
                 StreamSupport.stream(server.getGroupIds().spliterator(), false).count());
         ScheduledExecutorService scheduler = host.executors().scheduler();
-        String name = "[" + config.self() + "] periodic work of Raft";
+        String name = "[" + host.self() + "] periodic work of Raft";
         PeriodicWork.onSharedInstants(scheduler, name, this::eachSecond, () -> 1000); // Opening many groups takes long.
         try {
             server.start();
         } catch (ExitUtils.ExitException e) {
             throw new IOException(
-                    "cannot listen at " + config.address() + ": "
+                    "cannot listen at " + config.listen() + ": "
                             + Throwables.getRootCause(e).getMessage(),
                     e);
         } catch (CompletionException e) {
@@ -246,12 +246,12 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     private RaftServer build(Parameters parameters) throws IOException {
         RatisGlobals.initialize();
         RaftProperties properties = config.raft().fittedTo(host.heap()).toProperties(directory.root());
-        InetSocketAddress address = GrpcWiring.listenAddress(config.address());
+        InetSocketAddress address = GrpcWiring.listenAddress(config.listen());
         GrpcConfigKeys.Server.setHost(properties, address.getHostString());
         GrpcConfigKeys.Server.setPort(properties, address.getPort());
         GrpcWiring.install(frames, parameters, properties);
         return RaftServer.newBuilder()
-                .setServerId(RaftPeerId.valueOf(config.self().toString()))
+                .setServerId(RaftPeerId.valueOf(host.self().toString()))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setProperties(properties)
                 .setParameters(parameters)
@@ -309,7 +309,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         if (revision != addressRevision) {
             addressRevision = revision;
             all().flatMap(group -> group.leader().stream())
-                    .filter(leader -> !leader.id().equals(config.self()))
+                    .filter(leader -> !leader.id().equals(host.self()))
                     .forEach(leader -> nodes.watch(leader.address()));
         }
     }
@@ -414,7 +414,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     @Override
     public byte[] heartbeat(byte[] message) {
         return new HeartbeatReceiver(
-                        config.cluster(),
+                        host.cluster(),
                         this::server,
                         group -> find(group).filter(RatisGroup::isStarted).isPresent(),
                         this::leaderHeard,
@@ -464,9 +464,9 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
             ClosingGroups.await(
                     ClosingGroups.begin(host.threads(), closings)::isDone,
                     ClosingGroups.PATIENCE,
-                    "some group of " + config.self());
+                    "some group of " + host.self());
         } catch (IOException e) {
-            log.warn("[{}] not all groups could be closed; they are with the server", config.self(), e);
+            log.warn("[{}] not all groups could be closed; they are with the server", host.self(), e);
         }
         // A leader that gave up while it was sending leaves streams open, and Ratis would wait three seconds for each.
         others.forEach(peer -> connections.renew(peer.id()));

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.client.net.SenderHeader;
 import io.quorate.statemachine.client.net.frames.FramePort;
 import io.quorate.statemachine.raft.compat.RatisCompatibility;
 import io.quorate.statemachine.shard.lifecycle.HostContext;
@@ -7,15 +8,17 @@ import io.quorate.statemachine.shard.lifecycle.PortEngine;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardDescriptor;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Supplier;
 import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 
 /**
  * The Raft engine. It is built in, because every node needs it; a jar that merges service files wrongly cannot lose it.
  *
  * @param services further services for the node's port, asked for once before the port opens
  */
-record RatisProvider(HostConfig config, Supplier<GrpcServices.Customizer> services, FramePort frames)
+record RatisProvider(NodeConfig config, Supplier<GrpcServices.Customizer> services, FramePort frames)
         implements PortEngine.Provider {
     @Override
     public String name() {
@@ -28,6 +31,12 @@ record RatisProvider(HostConfig config, Supplier<GrpcServices.Customizer> servic
             throw new IllegalArgumentException("consensus raft takes no options, and shard " + shard.shard() + " has "
                     + shard.consensus().options().keySet());
         }
+    }
+
+    @Override
+    public ManagedChannel connect(String address) {
+        return GrpcWiring.connectToPeer(
+                address, config.tls(), List.of(frames.dialer(), SenderHeader.of(config.node())));
     }
 
     @Override

@@ -1,13 +1,11 @@
 package io.quorate.statemachine.raft;
 
-import io.quorate.statemachine.client.net.SenderHeader;
 import io.quorate.statemachine.client.net.frames.FramePort;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.shard.address.AddressExchange;
-import io.quorate.statemachine.shard.lifecycle.HostSettings;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.period.Periods;
-import io.quorate.statemachine.store.apply.KeptLog;
+import io.quorate.statemachine.store.identity.NodeIdentity;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -17,7 +15,6 @@ import io.quorate.topology.api.Stable;
 import io.quorate.wal.io.Cleanup;
 import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +34,7 @@ public final class RatisShardHost implements AutoCloseable {
     /**
      * Opens what the data directory holds and starts serving.
      *
+     * @param identity of a node that is part of a cluster
      * @param services mounted on the same port
      * @param exchange lets the host change its address between starts and follow other hosts that do; empty for fixed addresses
      * @throws IOException if the directory is damaged or foreign, the port is taken, or the Ratis on the class path is not supported.
@@ -44,7 +42,8 @@ public final class RatisShardHost implements AutoCloseable {
      */
     @Internal
     public RatisShardHost(
-            HostConfig config,
+            NodeConfig config,
+            NodeIdentity identity,
             Function<RatisShardHost, GrpcServices.Customizer> services,
             Optional<AddressExchange.Settings> exchange,
             Periods periods,
@@ -52,8 +51,10 @@ public final class RatisShardHost implements AutoCloseable {
             throws IOException {
         this.frames = GrpcWiring.frames(config.raft().frames(), config.tls());
         this.host = new ShardHost(
-                settings(config, exchange, frames),
+                config,
+                identity,
                 new RatisProvider(config, () -> services.apply(this), frames),
+                exchange,
                 periods,
                 config.raft().transfers().newBudget(),
                 heap);
@@ -63,32 +64,6 @@ public final class RatisShardHost implements AutoCloseable {
             Cleanup.after(e, this::close);
             throw e;
         }
-    }
-
-    private static HostSettings settings(
-            HostConfig config, Optional<AddressExchange.Settings> exchange, FramePort frames) {
-        RatisSettings raft = config.raft();
-        return new HostSettings(
-                config.cluster(),
-                config.self(),
-                config.address(),
-                config.dataDirectory(),
-                config.stores(),
-                config.applications()::create,
-                config.disk(),
-                config.chunks(),
-                config.wallClock(),
-                raft.batches().toWriteLimits(),
-                raft.electionTimeoutMin(),
-                raft.pace(),
-                raft.sendDelay(),
-                Duration.ofMillis(raft.tickMillis()),
-                () -> new KeptLog(raft.keptEntries(), raft.keptBytes(), raft.absenceLogBytes()),
-                address -> GrpcWiring.connectToPeer(
-                        address,
-                        config.tls(),
-                        List.of(frames.dialer(), SenderHeader.of(config.self().node()))),
-                exchange);
     }
 
     /** The host that this facade wraps, for the node's own operations. */

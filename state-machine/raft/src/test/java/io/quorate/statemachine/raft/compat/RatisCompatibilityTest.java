@@ -4,14 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.net.RatisVersions;
 import io.quorate.statemachine.raft.ApplicationCatalog;
-import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.raft.QuorateStateMachine;
+import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.raft.TestEntries;
 import io.quorate.statemachine.raft.node.RaftNode;
+import io.quorate.statemachine.shard.lifecycle.DiskSettings;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.store.apply.WitnessStore;
+import io.quorate.statemachine.store.identity.NodeIdentity;
+import io.quorate.topology.PeerId;
+import io.quorate.wal.membership.MembershipPreset;
 import io.quorate.wal.resource.HeapShares;
+import io.quorate.wal.stripe.chunk.ChunkNodes;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -19,6 +25,7 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,15 +73,26 @@ class RatisCompatibilityTest {
         }
 
         private static void startHost(Path data) throws IOException {
-            HostConfig config = HostConfig.lan(
-                    TestEntries.SHARD.cluster(),
-                    TestEntries.SHARD.peers().get(0).id(),
-                    RaftNode.groupOf(1).getPeers().iterator().next().getAddress(),
+            PeerId self = TestEntries.SHARD.peers().get(0).id();
+            String address = RaftNode.groupOf(1).getPeers().iterator().next().getAddress();
+            NodeConfig config = new NodeConfig(
+                    self.node(),
+                    address,
+                    address,
                     data,
                     new WitnessStore.Factory(),
-                    ApplicationCatalog.of(List.of()));
+                    ApplicationCatalog.of(List.of()),
+                    RatisSettings.lan(),
+                    DiskSettings.DEFAULT,
+                    Optional.empty(),
+                    MembershipPreset.LAN,
+                    List.of(),
+                    Optional.empty(),
+                    ChunkNodes.NONE,
+                    InstantSource.system());
             new RatisShardHost(
                             config,
+                            new NodeIdentity(self.node(), self.incarnation(), Optional.of(TestEntries.SHARD.cluster())),
                             host -> (builder, types) -> builder,
                             Optional.empty(),
                             Periods.REAL,

@@ -78,7 +78,8 @@ class EnginesTest {
     private Engines engines(String first, String second) throws IOException {
         return new Engines(
                 List.of(new FailsToClose(first), new FailsToClose(second)),
-                new HostDirectory(root, TestEntries.SHARD.cluster()),
+                new HostDirectory(
+                        root, TestEntries.SHARD.cluster(), TestEntries.SHARD.peers().getFirst().id()),
                 name -> null);
     }
 

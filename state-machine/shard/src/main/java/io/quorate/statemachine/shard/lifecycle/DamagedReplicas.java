@@ -54,7 +54,7 @@ public final class DamagedReplicas {
             facts.get().shards().forEach((shard, fact) -> {
                 if (fact.stage() == ShardFact.Stage.ACTIVE
                         && damage.isOrphan(
-                                ShardDescriptor.groupId(host.settings().cluster(), shard, fact.generation()))) {
+                                ShardDescriptor.groupId(host.directory().cluster(), shard, fact.generation()))) {
                     reasons.putIfAbsent(shard.value(), SetAsideReplica.DAMAGED + ShardLives.NO_FILE);
                 }
             });

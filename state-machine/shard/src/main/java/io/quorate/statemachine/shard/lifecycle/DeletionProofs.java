@@ -105,7 +105,7 @@ public final class DeletionProofs {
         boolean byPosition = absentAt.isPresent()
                 || lives.file(shard.groupId())
                         .descriptor()
-                        .isWitness(host.settings().self());
+                        .isWitness(host.self());
         BlockingQueue<Optional<LogChain>> answers = new LinkedBlockingQueue<>();
         List<CompletableFuture<Optional<LogChain>>> calls = new ArrayList<>();
         CompletableFuture<Optional<LogChain>> own =
@@ -137,7 +137,7 @@ public final class DeletionProofs {
         Stream.concat(shard.peers().stream(), authority.membersOf(shard.shard()).peers().stream())
                 .forEach(peer -> members.putIfAbsent(peer.id(), peer));
         authority.facts().of(shard.shard()).ifPresent(fact -> members.keySet().removeIf(fact::hasLeft));
-        members.remove(host.settings().self());
+        members.remove(host.self());
         return List.copyOf(members.values());
     }
 }

@@ -58,12 +58,12 @@ public final class HostContext implements EngineContext {
 
     @Override
     public ClusterId cluster() {
-        return host.settings().cluster();
+        return host.directory().cluster();
     }
 
     @Override
     public PeerId self() {
-        return host.settings().self();
+        return host.self();
     }
 
     @Override

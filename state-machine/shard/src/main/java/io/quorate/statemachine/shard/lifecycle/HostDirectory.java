@@ -3,6 +3,7 @@ package io.quorate.statemachine.shard.lifecycle;
 import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
+import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.io.DiskErrors;
@@ -37,6 +38,7 @@ import java.util.stream.Stream;
  */
 final class HostDirectory {
     private final ClusterId cluster;
+    private final PeerId self;
     private final Path root;
     private final Path shardFiles;
     private final Path raft;
@@ -44,8 +46,9 @@ final class HostDirectory {
     private final Path committed;
     private final Path preloaded;
 
-    HostDirectory(Path root, ClusterId cluster) throws IOException {
+    HostDirectory(Path root, ClusterId cluster, PeerId self) throws IOException {
         this.cluster = cluster;
+        this.self = self;
         this.root = root;
         this.shardFiles = Files.createDirectories(root.resolve("shards"));
         this.raft = Files.createDirectories(root.resolve("raft"));
@@ -53,6 +56,15 @@ final class HostDirectory {
         this.committed = Files.createDirectories(root.resolve("committed"));
         this.preloaded = root.resolve("preloaded");
         DurableFiles.syncDirectory(root);
+    }
+
+    ClusterId cluster() {
+        return cluster;
+    }
+
+    /** Returns the peer whose replicas the directory holds. */
+    PeerId self() {
+        return self;
     }
 
     /**

@@ -7,9 +7,11 @@ import io.quorate.statemachine.shard.ServingGate;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.statemachine.shard.transport.EngineTransport;
+import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.statemachine.store.health.DiskGuard;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.TransferBudget;
 import io.quorate.wal.resource.BacklogRoom;
@@ -35,7 +37,11 @@ record HostResources(
         WatchRoom watchers) {
 
     PeerId self() {
-        return settings.self();
+        return directory.self();
+    }
+
+    StateStoreFactory storesOf(ShardDescriptor shard) {
+        return settings.storesOf(shard, self());
     }
 
     NodeContext nodeContext(Function<ManagedShard, ServingGate> gates, Consumer<UUID> reopen) {

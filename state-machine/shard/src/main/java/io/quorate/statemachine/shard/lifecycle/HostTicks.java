@@ -74,7 +74,7 @@ final class HostTicks {
 
     void start(Ticker ticker) {
         ScheduledExecutorService timer = host.executors().scheduler();
-        String self = "[" + host.settings().self() + "] ";
+        String self = "[" + host.self() + "] ";
         ticker.start(this::tick, failure -> log.error("{}periodic work failed; it is tried again", self, failure));
         PeriodicWork.onSharedInstants(
                 timer, self + "the check of the shards' progress", this::watch, () -> WATCH_MILLIS);

@@ -75,7 +75,7 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
             if (DiskErrors.isDiskFull(e)) {
                 throw e;
             }
-            log.warn("[{}/{}] its closed log cannot be read: {}", settings.self(), shard.shard(), e.toString());
+            log.warn("[{}/{}] its closed log cannot be read: {}", directory.self(), shard.shard(), e.toString());
             reader.skipped(new LogGap(LogGap.Kind.DAMAGED, 0, LogGap.UNKNOWN, e.toString(), Bytes.EMPTY));
         }
         return running.isPresent() ? reader.result().with(marked) : reader.result();
@@ -94,7 +94,7 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
             stored.get().replay(reader.start(), reader);
             return Optional.of(reader.result()).filter(held -> reader.accountsForCheckpoint());
         } catch (IOException | CorruptFormatException e) {
-            log.warn("[{}] the log of the copy {} cannot be read: {}", settings.self(), id, e.toString());
+            log.warn("[{}] the log of the copy {} cannot be read: {}", directory.self(), id, e.toString());
             return Optional.empty();
         }
     }
@@ -121,15 +121,15 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
                 copy.holding(heldBy(shard, engine, Optional.empty()));
             }
         }
-        Optional<SetAsideReplica> kept = copy.to(kept(), settings.self(), reason, contacts.get());
+        Optional<SetAsideReplica> kept = copy.to(kept(), directory.self(), reason, contacts.get());
         if (SetAsideReplica.Cause.of(reason) == SetAsideReplica.Cause.TRANSFER) {
             kept.ifPresent(replica ->
-                    log.info("[{}/{}] is set aside as {}: {}", settings.self(), shard.shard(), replica.id(), reason));
+                    log.info("[{}/{}] is set aside as {}: {}", directory.self(), shard.shard(), replica.id(), reason));
             return kept;
         }
         kept.ifPresent(replica -> log.error(
                 "[{}/{}] the replica is set aside: {}; 'quorate salvage read {} --save FILE' saves its writes",
-                settings.self(),
+                directory.self(),
                 shard.shard(),
                 reason,
                 replica.id()));
@@ -138,7 +138,7 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
 
     private Optional<Application> applicationOf(ShardDescriptor shard) {
         try {
-            return Optional.of(settings.applications().apply(shard.application()));
+            return Optional.of(settings.newApplication(shard.application()));
         } catch (IllegalArgumentException unknown) {
             return Optional.empty();
         }

@@ -59,7 +59,7 @@ public final class NodeAuthority {
         this.lives = lives;
         this.recovery = recovery;
         this.addressExchange = addressExchange;
-        this.self = host.settings().self();
+        this.self = host.self();
         this.store = new FactStore(host.settings().dataDirectory());
         this.exchange =
                 new FactExchange(self, store, host.transportOf(FactExchange.PROTOCOL), System::nanoTime, this::wake);

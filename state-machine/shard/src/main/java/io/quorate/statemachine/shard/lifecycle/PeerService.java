@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
  * @param stopping whether this one is about to stop
  */
 record PeerService(
-        HostSettings config,
+        HostDirectory directory,
         ShardLives lives,
         SoleProcess alone,
         NodeExecutors executors,
@@ -29,10 +29,10 @@ record PeerService(
         implements GrpcPeerCalls.Handler {
     @Override
     public CompletableFuture<long[]> answer(PeerMessage.Call call) {
-        if (call.operation() == PeerMessage.Operation.STAYS && call.cluster().equals(config.cluster())) {
+        if (call.operation() == PeerMessage.Operation.STAYS && call.cluster().equals(directory.cluster())) {
             return CompletableFuture.completedFuture(new long[] {stopping.getAsBoolean() ? 0 : 1, 0, 0});
         }
-        if (call.operation() == PeerMessage.Operation.PRESENCE && call.cluster().equals(config.cluster())) {
+        if (call.operation() == PeerMessage.Operation.PRESENCE && call.cluster().equals(directory.cluster())) {
             return alone.answer(call);
         }
         ShardReplica shard = find(call);
@@ -71,7 +71,7 @@ record PeerService(
 
     private ShardReplica find(PeerMessage.Call call) {
         Optional<ServedReplicas.Served> hosted = lives.served().find(call.group());
-        if (!call.cluster().equals(config.cluster()) || hosted.isEmpty()) {
+        if (!call.cluster().equals(directory.cluster()) || hosted.isEmpty()) {
             throw new ReadUnavailableException(
                     RejectReason.WRONG_IDENTITY,
                     "no group " + call.group() + " of cluster " + call.cluster() + " here");

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 
 /**
@@ -18,6 +19,9 @@ public interface PortEngine extends ConsensusEngine {
     /** Creates the engine for a host. */
     interface Provider extends EngineProvider {
         PortEngine start(HostContext host) throws IOException;
+
+        /** Opens a channel to another node, with this node's TLS. */
+        ManagedChannel connect(String address);
 
         @Override
         default ConsensusEngine start(EngineContext node) throws IOException {

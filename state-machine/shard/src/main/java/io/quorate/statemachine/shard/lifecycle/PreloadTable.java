@@ -47,7 +47,7 @@ public final class PreloadTable {
         }
         end(group);
         try {
-            Application application = config.applications().apply(descriptor.application());
+            Application application = config.newApplication(descriptor.application());
             StateStore store =
                     OwnStores.of(config.stores(), application, descriptor).openToLoad(directory.live(group));
             open.put(group, new Preload(descriptor, OwnStores.bind(application, store), store));
@@ -96,7 +96,7 @@ public final class PreloadTable {
             discard(
                     preload,
                     "shard " + preload.descriptor().shard() + " does not fit on the disk of "
-                            + config.self().node() + "; free some space, or restore it to other nodes");
+                            + directory.self().node() + "; free some space, or restore it to other nodes");
         }
         return preload.take(request.record());
     }
@@ -111,7 +111,7 @@ public final class PreloadTable {
         } catch (IOException e) {
             log.warn(
                     "[{}/{}] cannot delete an unfinished restore",
-                    config.self(),
+                    directory.self(),
                     preload.descriptor().shard(),
                     e);
         }
@@ -152,7 +152,7 @@ public final class PreloadTable {
         Optional<String> sealed = directory.firstState(descriptor.groupId()).fingerprint();
         if (!sealed.equals(fingerprint)) {
             throw new IOException("shard " + descriptor.shard() + " begins with the state "
-                    + fingerprint.orElse("that is empty") + ", and " + config.self() + " has " + sealed.orElse("none"));
+                    + fingerprint.orElse("that is empty") + ", and " + directory.self() + " has " + sealed.orElse("none"));
         }
     }
 
@@ -174,7 +174,7 @@ public final class PreloadTable {
         Preload preload = open.get(group);
         if (preload != null && !preload.close()) {
             throw new IOException("shard " + preload.descriptor().shard()
-                    + " is still being written to; if that lasts, its application hangs: restart " + config.self());
+                    + " is still being written to; if that lasts, its application hangs: restart " + directory.self());
         }
         open.remove(group);
     }

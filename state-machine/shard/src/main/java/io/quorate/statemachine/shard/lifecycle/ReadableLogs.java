@@ -85,7 +85,7 @@ final class ReadableLogs implements PeerTransport.Receiver {
     }
 
     private Optional<ReadableLog.Start> startOf(ShardDescriptor shard) throws IOException {
-        if (shard.isWitness(host.settings().self())) {
+        if (shard.isWitness(host.self())) {
             return Optional.empty();
         }
         try {
@@ -105,7 +105,7 @@ final class ReadableLogs implements PeerTransport.Receiver {
         List<StateCheckpoint> all = new CheckpointStorage(host.directory().checkpointsOf(shard)).list();
         for (int i = all.size() - 1; i >= 0; i--) {
             try {
-                CheckpointStorage.verify(all.get(i).directory(), host.settings().storesOf(shard), bytes -> {});
+                CheckpointStorage.verify(all.get(i).directory(), host.storesOf(shard), bytes -> {});
                 return Optional.of(all.get(i));
             } catch (IOException e) {
                 if (!DiskErrors.isDamage(e)) {

@@ -46,8 +46,8 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
         ReplicaStores stores = checks.storesOf(descriptor);
         AppliedState state = new AppliedState(
                 descriptor,
-                host.settings().applications().apply(descriptor.application()),
-                descriptor.isWitness(host.settings().self()) ? host.settings().storesOf(descriptor) : stores,
+                host.settings().newApplication(descriptor.application()),
+                descriptor.isWitness(host.self()) ? host.storesOf(descriptor) : stores,
                 host.directory().live(group),
                 marks,
                 committed);
@@ -58,10 +58,10 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
         state.upkeep().useReaders(node.executors().prefetch(), node.executors().compactions());
         Duration interval =
                 state.checkpointInterval().orElse(host.settings().disk().checkpointInterval());
-        KeptLog kept = host.settings().kept().get();
+        KeptLog kept = host.settings().newKeptLog();
         ReplicaDriver driver = new ReplicaDriver(state, health, kept);
         driver.watchWith(node.executors().threads().watch());
-        driver.runAs(host.settings().self().toString());
+        driver.runAs(host.self().toString());
         ConsensusGroup consensus = engine.apply(driver);
         LogKeeper keeper = new LogKeeper(driver, kept, consensus, node);
         health.setLogDemand(keeper);
@@ -74,7 +74,7 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
             if (table.size() > FEW_SHARDS && !state.keepsOwnState()) {
                 stores.resumeWith((live, checkpoint, onDamage) -> host.idleStores()
                         .resumeAsleep(
-                                host.settings().storesOf(descriptor),
+                                host.storesOf(descriptor),
                                 live,
                                 checkpoint,
                                 onDamage,

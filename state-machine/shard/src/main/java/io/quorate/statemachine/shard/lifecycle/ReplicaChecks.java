@@ -54,7 +54,7 @@ final class ReplicaChecks {
     /** Returns the factory for a replica that is about to be opened. */
     ReplicaStores storesOf(ShardDescriptor shard) {
         return new ReplicaStores(
-                shard, host.settings().storesOf(shard), host.directory().live(shard.groupId()), this);
+                shard, host.storesOf(shard), host.directory().live(shard.groupId()), this);
     }
 
     /** Takes over the check of a replica's checkpoint, or returns false if the caller has to do it now. */

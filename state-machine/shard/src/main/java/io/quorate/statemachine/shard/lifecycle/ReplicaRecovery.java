@@ -186,7 +186,7 @@ public final class ReplicaRecovery {
                                 .toList()));
             } else if (lives.file(shard.groupId()).state() == ShardFile.State.OPEN
                     && !lives.table().stateOf(shard).has(ReplicaState.Mark.QUARANTINED)) {
-                all.add(SurvivingReplica.closed(host.settings().self(), shard));
+                all.add(SurvivingReplica.closed(host.self(), shard));
             }
         }
         return all;
@@ -314,7 +314,7 @@ public final class ReplicaRecovery {
     private void fetchWithinRoom(ShardDescriptor old, CombinedLog log, LogSalvage.Entries into) throws IOException {
         try {
             readable.fetch(
-                    old.groupId(), log, new RebuildRoom(host.settings().self().node(), host.disk()::measure, into));
+                    old.groupId(), log, new RebuildRoom(host.self().node(), host.disk()::measure, into));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -452,7 +452,7 @@ public final class ReplicaRecovery {
     private ReplicaStateMachine replay(ShardDescriptor shard, Merge log, StateStore store) throws IOException {
         ReplicaStateMachine state = new ReplicaStateMachine(
                 store,
-                OwnStores.bind(host.settings().applications().apply(shard.application()), store),
+                OwnStores.bind(host.settings().newApplication(shard.application()), store),
                 SessionLimits.FEATURE_LEVEL_1,
                 new LogBeginning(new LogVersions(1, shard.applyVersion()), shard.groupId(), shard.standby()),
                 lives.marks(shard.groupId()),
@@ -480,6 +480,6 @@ public final class ReplicaRecovery {
 
     private StateStoreFactory storesOf(ShardDescriptor shard) {
         return OwnStores.of(
-                host.settings().stores(), host.settings().applications().apply(shard.application()), shard);
+                host.settings().stores(), host.settings().newApplication(shard.application()), shard);
     }
 }

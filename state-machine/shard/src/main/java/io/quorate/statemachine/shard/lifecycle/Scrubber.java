@@ -296,7 +296,7 @@ final class Scrubber {
             this.logsLeft = kind != Kind.DEFERRED;
             this.checkpoint = new CheckpointScrub(
                     checkpointsOf(shard),
-                    host.settings().storesOf(shard),
+                    host.storesOf(shard),
                     new Bookmark(host.directory().scrubPosition(group)),
                     kind == Kind.OPERATOR ? operatorLinks : readerLinks);
         }

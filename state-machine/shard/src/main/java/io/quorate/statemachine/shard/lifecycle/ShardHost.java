@@ -21,6 +21,7 @@ import io.quorate.statemachine.store.health.HaltedEntry;
 import io.quorate.statemachine.store.health.ReplicaHealth;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.statemachine.store.hosted.ShardDirectory;
+import io.quorate.statemachine.store.identity.NodeIdentity;
 import io.quorate.statemachine.store.own.OwnStores;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
@@ -78,21 +79,32 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private volatile Optional<PortEngine> port = Optional.empty();
     private volatile boolean stopping;
 
-    /** Creates a host that serves nothing until {@link #start}. The caller closes it, also if the start fails. */
+    /**
+     * Creates a host that serves nothing until {@link #start}. The caller closes it, also if the start fails.
+     *
+     * @param identity of a node that is part of a cluster
+     * @param exchange empty if the host uses only the addresses in its shards' configurations
+     */
     public ShardHost(
-            HostSettings settings, PortEngine.Provider raft, Periods periods, TransferBudget transfers, HeapShares heap)
+            HostSettings settings,
+            NodeIdentity identity,
+            PortEngine.Provider raft,
+            Optional<AddressExchange.Settings> exchange,
+            Periods periods,
+            TransferBudget transfers,
+            HeapShares heap)
             throws IOException {
         this.settings = settings;
         this.periods = periods;
         Path root = HostDirectory.locate(settings.dataDirectory());
-        this.directory = new HostDirectory(root, settings.cluster());
+        this.directory = new HostDirectory(root, identity.cluster().orElseThrow(), identity.peer());
         this.engines = new Engines(Engines.discover(raft), directory, this::contextOf);
-        this.executors = NodeExecutors.create(settings.self().node().value());
+        this.executors = NodeExecutors.create(directory.self().node().value());
         this.ticker = new Ticker(
                 executors.scheduler(),
-                settings.tick().toMillis(),
+                settings.tickMillis(),
                 settings.electionTimeout().toMillis());
-        this.connections = HostConnections.of(settings, addresses, executors);
+        this.connections = HostConnections.of(directory.cluster(), raft::connect, addresses, executors);
         DiskGuard disk = new DiskGuard(root, settings.disk().reserveBytes());
         this.resources = new HostResources(
                 settings,
@@ -110,7 +122,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         this.idleTimes = new IdleTimeFile(directory.idleTimes());
         this.comparisons = new ReplicaComparisons(
                 new ReplicaComparisons.Host(
-                        settings.self(),
+                        directory.self(),
                         directory.shardFiles(),
                         this,
                         reader -> served().changed(reader),
@@ -128,16 +140,15 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 new LastCopies(settings, directory, () -> soleProcess().contacts());
         this.lives = new ShardLives(
                 settings, directory, engines, () -> soleProcess().checkNotRefused(), preloads, copies, this::serve);
-        this.space = new HostSpace(settings.self(), directory, disk, lives.served(), executors);
+        this.space = new HostSpace(directory.self(), directory, disk, lives.served(), executors);
         this.authority = new NodeAuthority(resources, lives, recovery, this::addressExchange, this::handedOver);
         this.checks = new ReplicaChecks(resources, lives);
         this.damaged = new DamagedReplicas(resources, lives, checks, authority::facts);
         this.alone = new SoleProcess(
-                settings,
+                resources,
                 recovery,
                 lives,
-                connections.peers(),
-                nodeContext(),
+                exchange,
                 connections.transport().forEngine(AddressExchange.PROTOCOL),
                 authority);
     }
@@ -148,20 +159,20 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
      * @throws IOException if the directory is foreign or of a newer version, or the port is taken
      */
     public void start() throws IOException {
-        executors.threads().measureCpu(settings.self().node() + "-cpu");
+        executors.threads().measureCpu(directory.self().node() + "-cpu");
         PortEngine raft = engines.startPort();
         port = Optional.of(raft);
         lives.read(alone::prepare);
         resources.disk().look();
-        SharedFiles.dropDamaged(settings.dataDirectory(), settings.self());
+        SharedFiles.dropDamaged(settings.dataDirectory(), directory.self());
         alone.check();
         comparisons.start(lives.table().descriptors());
-        raft.listen(connections.serve(new PeerService(settings, lives, alone, executors, raft, () -> stopping)));
+        raft.listen(connections.serve(new PeerService(directory, lives, alone, executors, raft, () -> stopping)));
         lives.recover(executors.threads());
         checks.start();
         new HostTicks(resources, lives, alone, authority.exchange(), space, idleTimes, this::check).start(ticker);
         alone.start(executors.scheduler(), periods);
-        log.info("[{}] serves {} shards at {}", settings.self(), all().size(), settings.address());
+        log.info("[{}] serves {} shards at {}", directory.self(), all().size(), settings.listen());
     }
 
     private HostContext contextOf(String engine) {
@@ -224,7 +235,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private ServedReplicas.Served serve(ShardFile file, Function<ReplicaDriver, ConsensusGroup> group) {
         UUID id = file.descriptor().groupId();
         ServedReplicas.Served served = assembly()
-                .of(file, lives.marks(id), new OtherMembers(connections.peers(), lives, settings.self(), id), group);
+                .of(file, lives.marks(id), new OtherMembers(connections.peers(), lives, directory.self(), id), group);
         served.shard().activity().onWork(ticker::wake);
         idleTimes.find(id).ifPresent(served.shard().time()::offer);
         served.driver().state().feed().connect(listenersOf(file.descriptor().shard()));
@@ -237,7 +248,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         CheckpointedStore store = assembly().multiMasterStore(shard);
         MultiMasterReplica replica = new MultiMasterReplica(
                 shard, group, store, nodeContext(), assembly().multiMasterSchedule());
-        HostListeners.warnOfGossip(settings.self(), shard.shard(), listenersOf(shard.shard()));
+        HostListeners.warnOfGossip(directory.self(), shard.shard(), listenersOf(shard.shard()));
         comparisons.attach(replica, store.pins());
         lives.served().attach(replica);
         return store;
@@ -254,7 +265,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     /** @throws IllegalArgumentException if this node lacks the shard's engine or application, or that engine refuses its members or options */
     public void checkEngine(ShardDescriptor shard) {
         engines.check(shard);
-        if (settings.applications().apply(shard.application()) instanceof StatefulApplication stateful) {
+        if (settings.newApplication(shard.application()) instanceof StatefulApplication stateful) {
             new OwnStores(settings.stores(), stateful, shard.shard(), shard.applyVersion()).checkpointInterval();
         }
     }

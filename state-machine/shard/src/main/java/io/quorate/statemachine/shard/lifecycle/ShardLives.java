@@ -88,7 +88,7 @@ final class ShardLives {
         public void failed(UUID group, String cause, Duration untilNextTry) {
             log.warn(
                     "[{}/{}] cannot be reopened; retrying in {} s, and then at longer intervals: {}",
-                    config.self(),
+                    directory.self(),
                     nameOf(group),
                     untilNextTry.toSeconds(),
                     cause);
@@ -110,13 +110,13 @@ final class ShardLives {
         this.preloads = preloads;
         this.copies = copies;
         this.makes = makes;
-        this.damage = new DamageRecords(config.self(), directory.shardFiles(), table);
+        this.damage = new DamageRecords(directory.self(), directory.shardFiles(), table);
         AdmittedGroups.Permission whileRunning = () -> {
             permission.check();
             checkRunning();
         };
         this.served = new ServedReplicas(
-                config.self(), new AdmittedGroups(whileRunning, engines::of), new ActiveReplicas(this::offer));
+                directory.self(), new AdmittedGroups(whileRunning, engines::of), new ActiveReplicas(this::offer));
     }
 
     /** Reads what is to be served; before any group is opened. */
@@ -142,7 +142,7 @@ final class ShardLives {
     private void quarantine(ShardFile file, Event event, String what) {
         log.error(
                 "[{}/{}] is damaged, and is not served until it is repaired: {}",
-                config.self(),
+                directory.self(),
                 file.descriptor().shard(),
                 what);
         table.send(file, event, SetAsideReplica.DAMAGED + what);
@@ -224,7 +224,7 @@ final class ShardLives {
                 send(shard, Event.OPENED);
             }
         }
-        served.openings().openAll(threads.tasks(config.self().node() + "-open", Stop.FINISH), OPENING_THREADS);
+        served.openings().openAll(threads.tasks(directory.self().node() + "-open", Stop.FINISH), OPENING_THREADS);
     }
 
     private void openUnlessDamaged(ShardFile file) throws IOException {
@@ -341,7 +341,7 @@ final class ShardLives {
         ShardFile file = file(group);
         try {
             reopen(file);
-            log.info("[{}/{}] reopened", config.self(), file.descriptor().shard());
+            log.info("[{}/{}] reopened", directory.self(), file.descriptor().shard());
             return Optional.empty();
         } catch (IOException | RuntimeException e) {
             return Optional.of(e.toString());
@@ -360,7 +360,7 @@ final class ShardLives {
         if (shard == null) {
             marks(group).put(mark);
         } else if (shard.skips().settle(mark)) {
-            log.info("[{}/{}] goes on: entry {} is {}", config.self(), nameOf(group), mark.lsn(), mark.state());
+            log.info("[{}/{}] goes on: entry {} is {}", directory.self(), nameOf(group), mark.lsn(), mark.state());
             reopen(file(group));
         }
     }
@@ -376,7 +376,7 @@ final class ShardLives {
 
     /** As {@link ShardHost#preload}. */
     synchronized void preload(ShardDescriptor descriptor) throws IOException {
-        OfferedShards.check(config, descriptor);
+        OfferedShards.check(config, directory, descriptor);
         checkMayFound(descriptor);
         if (table.stateOf(descriptor).allows(Event.PRELOAD)) {
             endOtherLives(descriptor);
@@ -404,9 +404,9 @@ final class ShardLives {
 
     private void checkMayFound(ShardDescriptor descriptor) throws IOException {
         adopt(descriptor);
-        OfferedShards.checkFounder(config, descriptor);
+        OfferedShards.checkFounder(directory.self(), descriptor);
         if (table.stateOf(descriptor).isRemoved()) {
-            throw new IOException(config.self() + " was removed from shard " + descriptor.shard() + " generation "
+            throw new IOException(directory.self() + " was removed from shard " + descriptor.shard() + " generation "
                     + descriptor.generation() + " and cannot bootstrap it again; add it as a peer");
         }
     }
@@ -420,13 +420,13 @@ final class ShardLives {
     }
 
     private void open(ShardDescriptor descriptor, boolean founds) throws IOException {
-        OfferedShards.check(config, descriptor);
+        OfferedShards.check(config, directory, descriptor);
         adopt(descriptor);
         checkMayOpen(descriptor);
         UUID group = descriptor.groupId();
         ReplicaState state = table.stateOf(group);
         if (state.isStored()) {
-            OfferedShards.checkSameKind(config, file(group).descriptor(), descriptor);
+            OfferedShards.checkSameKind(directory.self(), file(group).descriptor(), descriptor);
         }
         if (state.stage() == Stage.OPEN) {
             if (!served.contains(descriptor.groupId())) {
@@ -445,7 +445,7 @@ final class ShardLives {
         Optional<PastVotes> memory = table.fileOf(group).flatMap(ShardFile::memory);
         if (memory.filter(PastVotes::isLost).isPresent()) {
             throw new IOException(
-                    config.self() + " was removed from shard " + descriptor.shard()
+                    directory.self() + " was removed from shard " + descriptor.shard()
                             + " when what it had promised there could not be read any more; add it with a newer 'quorate' command");
         }
         engine(descriptor); // an engine that cannot start leaves no file
@@ -467,7 +467,7 @@ final class ShardLives {
         record(Event.CREATED, file.withState(ShardFile.State.OPEN));
         log.info(
                 "[{}/{}] {}, group {}",
-                config.self(),
+                directory.self(),
                 descriptor.shard(),
                 file.founds() ? "bootstrapped" : "waits to be added",
                 group);
@@ -801,7 +801,7 @@ final class ShardLives {
         Mark mark = finding == Event.FOUND_IN_STORE ? Mark.DAMAGED_STORE : Mark.DAMAGED;
         table.offer(shard.groupId(), finding, SetAsideReplica.DAMAGED + what).ifPresent(before -> {
             if (!before.has(mark) && before.after(finding, "").has(mark)) {
-                log.error("[{}/{}] is damaged: {}", config.self(), shard.shard(), what);
+                log.error("[{}/{}] is damaged: {}", directory.self(), shard.shard(), what);
             }
             damage.noteSuspect(shard);
         });
@@ -930,7 +930,7 @@ final class ShardLives {
             record(Event.REMOVE, removing.withState(ShardFile.State.REMOVING));
             log.info(
                     "[{}/{}] is being deleted, because {}",
-                    config.self(),
+                    directory.self(),
                     file.descriptor().shard(),
                     warrant);
         }
@@ -944,7 +944,7 @@ final class ShardLives {
             damage.removed(file.descriptor());
             send(file.descriptor(), Event.DELETE);
             table.send(directory.delete(file, engine(file.descriptor())), Event.DELETED, "");
-            log.info("[{}/{}] removed", config.self(), file.descriptor().shard());
+            log.info("[{}/{}] removed", directory.self(), file.descriptor().shard());
         }
     }
 
@@ -962,7 +962,7 @@ final class ShardLives {
         stopping = true;
         if (!damage.reasons().isEmpty()) {
             synchronized (this) {
-                log.debug("[{}] copies no damaged replica any more", config.self());
+                log.debug("[{}] copies no damaged replica any more", directory.self());
             }
         }
     }

@@ -1,7 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.client.concurrent.PeriodicWork;
-import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
@@ -44,6 +43,7 @@ final class SoleProcess implements AddressExchange.Owner {
     private static final Duration GREETING = Duration.ofSeconds(1);
 
     private final HostSettings config;
+    private final PeerId self;
     private final RecoveryFile recovery;
     private final ShardLives lives;
     private final GrpcPeerCalls peers;
@@ -61,24 +61,23 @@ final class SoleProcess implements AddressExchange.Owner {
     private final CountDownLatch refusalHandled = new CountDownLatch(1);
 
     SoleProcess(
-            HostSettings config,
+            HostResources host,
             RecoveryFile recovery,
             ShardLives lives,
-            GrpcPeerCalls peers,
-            NodeContext node,
+            Optional<AddressExchange.Settings> advertised,
             PeerTransport transport,
             NodeAuthority authority) {
         this.authority = authority;
-        this.config = config;
+        this.config = host.settings();
+        this.self = host.self();
         this.recovery = recovery;
         this.lives = lives;
-        this.peers = peers;
-        this.identity = new IdentityWatch(config.self(), new SecureRandom().nextLong(), this::survivingMembers, peers);
-        this.addresses = node.addresses();
-        this.threads = node.executors().threads();
-        this.exchange = config.exchange()
-                .map(settings -> new AddressExchange(
-                        config.self(), settings, config.dataDirectory(), addresses, transport, this, threads));
+        this.peers = host.peers();
+        this.identity = new IdentityWatch(self, new SecureRandom().nextLong(), this::survivingMembers, peers);
+        this.addresses = host.addresses();
+        this.threads = host.executors().threads();
+        this.exchange = advertised.map(settings ->
+                new AddressExchange(self, settings, config.dataDirectory(), addresses, transport, this, threads));
     }
 
     Optional<AddressExchange> exchange() {
@@ -93,7 +92,7 @@ final class SoleProcess implements AddressExchange.Owner {
         pinged = survivingMembers().stream().map(Peer::address).distinct().toList();
         preparing = CompletableFuture.runAsync(
                 () -> pinged.forEach(peers::stays),
-                work -> threads.task(config.self().node() + "-first-ping", Stop.INTERRUPT, work)
+                work -> threads.task(self.node() + "-first-ping", Stop.INTERRUPT, work)
                         .start());
     }
 
@@ -112,7 +111,7 @@ final class SoleProcess implements AddressExchange.Owner {
                 ? authority.open(exchange.get().contacts())
                 : CompletableFuture.completedFuture(null);
         try {
-            Optional<String> refused = recovery.lost().contains(config.self())
+            Optional<String> refused = recovery.lost().contains(self)
                     ? Optional.of(identity.declaredLost())
                     : identity.checkAlone(GREETING)
                             .or(objection::join)
@@ -166,13 +165,13 @@ final class SoleProcess implements AddressExchange.Owner {
 
     /** Greets the members of all shards here every few seconds from now on. */
     void start(ScheduledExecutorService scheduler, Periods periods) {
-        String greeting = "[" + config.self() + "] the greeting of the members of its shards";
+        String greeting = "[" + self + "] the greeting of the members of its shards";
         PeriodicWork.onSharedInstants(scheduler, greeting, this::greet, () -> TimeUnit.SECONDS.toMillis(GREET_SECONDS));
         exchange.ifPresent(addresses -> addresses.start(periods));
     }
 
     private Optional<String> lostByFacts() {
-        return authority.facts().lost().contains(config.self())
+        return authority.facts().lost().contains(self)
                 ? Optional.of(identity.declaredLost())
                 : Optional.empty();
     }
@@ -192,7 +191,7 @@ final class SoleProcess implements AddressExchange.Owner {
         peers.forgetFailures();
         identity.greetAll(why -> {
             if (!isRefused()) { // The answer may arrive on an event loop, and a refusal writes files.
-                threads.task(config.self().node() + "-refusal", Stop.FINISH, () -> refuse(why))
+                threads.task(self.node() + "-refusal", Stop.FINISH, () -> refuse(why))
                         .start();
             }
         });
@@ -207,7 +206,7 @@ final class SoleProcess implements AddressExchange.Owner {
             }
             refusal = Optional.of(why);
         }
-        log.error("[{}] {}", config.self(), why);
+        log.error("[{}] {}", self, why);
         Collection<ServedReplicas.Served> all = lives.served().all();
         all.forEach(hosted -> hosted.shard().refuse(why));
         lives.served().multiMaster().forEach(replica -> replica.health().refuse(why));
@@ -229,14 +228,14 @@ final class SoleProcess implements AddressExchange.Owner {
 
     private void setAsideIfLost() {
         try {
-            if (recovery.lost().contains(config.self())) {
+            if (recovery.lost().contains(self)) {
                 lives.setAsideAll(
                         "its node was declared lost, so the cluster may lack its last writes before the recovery, and lacks all writes after the recovery");
             }
         } catch (IOException e) {
             log.error(
                     "[{}] keep this data directory; the next start tries again to set its replicas aside",
-                    config.self(),
+                    self,
                     e);
         }
     }
@@ -245,10 +244,10 @@ final class SoleProcess implements AddressExchange.Owner {
     private void rememberIfLost(String why) {
         try {
             if (why.equals(identity.declaredLost())) {
-                recovery.write(Set.of(config.self()), "");
+                recovery.write(Set.of(self), "");
             }
         } catch (IOException e) {
-            log.error("[{}] cannot record that it was declared lost", config.self(), e);
+            log.error("[{}] cannot record that it was declared lost", self, e);
         }
     }
 
@@ -274,7 +273,7 @@ final class SoleProcess implements AddressExchange.Owner {
         try {
             lives.engine(shard).close(shard.groupId());
         } catch (IOException e) {
-            log.error("[{}/{}] cannot be closed; stop this process", config.self(), shard.shard(), e);
+            log.error("[{}/{}] cannot be closed; stop this process", self, shard.shard(), e);
         }
     }
 

@@ -136,7 +136,7 @@ final class StaleReplicas {
         if (isServed(replica) && !why.equals(failures.put(replica, why))) {
             log.warn(
                     "[{}/{}] no longer serves, but cannot be taken off this node yet: {}",
-                    host.settings().self(),
+                    host.self(),
                     replica.descriptor().shard(),
                     why);
         }

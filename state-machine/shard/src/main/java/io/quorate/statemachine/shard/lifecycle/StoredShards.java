@@ -100,7 +100,7 @@ record StoredShards(
             } else {
                 log.warn(
                         "[{}] the engine {} cannot start, but no shard needs it: {}",
-                        settings.self(),
+                        directory.self(),
                         engine,
                         e.toString());
             }
@@ -193,7 +193,7 @@ record StoredShards(
 
     /** Of a large checkpoint, it reads only what opening the replica will read. {@link ReplicaChecks} reads the rest. */
     private void checkCheckpoint(ShardDescriptor shard, Path checkpoint) throws IOException {
-        StateStoreFactory stores = settings.storesOf(shard);
+        StateStoreFactory stores = settings.storesOf(shard, directory.self());
         if (damage.isSuspect(shard) || FileCheckpoint.hasPartsIn(checkpoint) || !stores.defersChecks(checkpoint)) {
             CheckpointStorage.verify(checkpoint, stores, bytes -> {});
             return;
@@ -204,7 +204,7 @@ record StoredShards(
             EntryMarks marks = EntryMarks.open(directory.marks(group));
             ReplicaStateMachine replica = new ReplicaStateMachine(
                     trial,
-                    settings.applications().apply(shard.application()),
+                    settings.newApplication(shard.application()),
                     SessionLimits.FEATURE_LEVEL_1,
                     new LogBeginning(new LogVersions(1, shard.applyVersion()), group, shard.standby()),
                     marks,

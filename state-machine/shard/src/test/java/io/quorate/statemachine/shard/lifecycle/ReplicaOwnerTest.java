@@ -3,7 +3,11 @@ package io.quorate.statemachine.shard.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.shard.salvage.Warrant;
+import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.statemachine.store.apply.KeptLog;
+import io.quorate.statemachine.store.batch.WriteLimits;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
@@ -17,8 +21,11 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.EngineContext;
 import io.quorate.wal.engine.EngineProvider;
+import io.quorate.wal.stripe.chunk.ChunkNodes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -80,27 +87,31 @@ class ReplicaOwnerTest {
         public void close() {}
     }
 
+    /** The owner of replicas reads only the directory and the applications. */
+    private record Settings(
+            Path dataDirectory,
+            String listen,
+            StateStoreFactory stores,
+            DiskSettings disk,
+            ChunkNodes chunks,
+            InstantSource wallClock,
+            KeptLog newKeptLog,
+            WriteLimits limits,
+            Duration electionTimeout,
+            Duration pace,
+            Duration sendDelay,
+            long tickMillis)
+            implements HostSettings {
+        @Override
+        public Application newApplication(String name) {
+            return null;
+        }
+    }
+
     @BeforeEach
     void bootstrap(@TempDir Path data) throws IOException {
-        HostSettings settings = new HostSettings(
-                shard.cluster(),
-                self,
-                "localhost:1",
-                data,
-                null,
-                name -> null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                Optional.empty());
-        HostDirectory directory = new HostDirectory(data, shard.cluster());
+        HostSettings settings = new Settings(data, null, null, null, null, null, null, null, null, null, null, 0);
+        HostDirectory directory = new HostDirectory(data, shard.cluster(), self);
         lives = new ShardLives(
                 settings,
                 directory,
