@@ -65,7 +65,9 @@
     <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
+    <!-- Only for the libraries of tests, and for the clients that tests generate. -->
+    <jackson2.version>2.23.1</jackson2.version>
     <openapi-generator.version>7.27.0</openapi-generator.version>
     <jakarta-annotation.version>3.0.0</jakarta-annotation.version>
     <picocli.version>4.7.7</picocli.version>
@@ -98,6 +100,8 @@
     <japicmp.version>1.1.0</japicmp.version>
     <!-- What users' projects impose on Quorate in ForeignClassPathsTest. -->
     <foreign.boot.oldest.version>3.5.0</foreign.boot.oldest.version>
+    <!-- What Jackson needs, and the oldest Spring Boot's BOM lacks. -->
+    <foreign.annotations.version>2.23</foreign.annotations.version>
     <foreign.boot.version>4.2.1</foreign.boot.version>
     <foreign.ratis.version>3.2.2</foreign.ratis.version>
     <checkstyle.version>14.6.0</checkstyle.version>
@@ -147,7 +151,8 @@
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
-      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>tools.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson2.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${awssdk.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>${jetty.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>

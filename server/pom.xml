@@ -21,7 +21,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-failover</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-tables</artifactId></dependency>
     <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <!-- It needs only Jackson's annotations. springdoc uses this variant too, so an application gets the classes once. -->
     <dependency><groupId>io.swagger.core.v3</groupId><artifactId>swagger-models-jakarta</artifactId><version>${swagger.version}</version></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient</artifactId></dependency>

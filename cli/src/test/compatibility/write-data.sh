@@ -44,6 +44,12 @@ for class; do
     set -- "$@" "$here/writer/$class.java"
 done
 
+# The writers read answers with this tree's Jackson, which releases before 0.10 lack.
+# shellcheck disable=SC2086 # QUORATE_MVN may hold options
+${QUORATE_MVN:-mvn} -B -q -f "$here/../../../../pom.xml" -pl state-machine/client -am compile dependency:build-classpath \
+    -DincludeGroupIds=tools.jackson,com.fasterxml.jackson.core -Dmdep.outputFile="$work/libraries"
+jar=$(cat "$work/libraries"):$jar
+
 # The nodes need the merge function on their class path, and the applications in a jar of their own.
 tests=$here/../java/io/quorate/cli/compatibility
 "${bin}javac" -proc:none -cp "$jar" -d "$work/writer" "$@" "$here/../programs/AccountBook.java" \

@@ -14,8 +14,8 @@ trap 'rm -rf "$work"' EXIT
 
 # shellcheck disable=SC2086 # QUORATE_MVN may hold options
 ${QUORATE_MVN:-mvn} -B -q -f "$cli/../pom.xml" -pl cli -am test-compile dependency:build-classpath \
-    -DincludeGroupIds=org.assertj,org.awaitility,org.hamcrest -Dmdep.outputFile="$work/libraries"
-classes=$jar:$cli/target/test-classes:$(cat "$work/libraries")
+    -DincludeGroupIds=org.assertj,org.awaitility,org.hamcrest,tools.jackson,com.fasterxml.jackson.core -Dmdep.outputFile="$work/libraries"
+classes=$(cat "$work/libraries"):$jar:$cli/target/test-classes
 
 # Runs a scenario several times, and keeps the lines that all runs have.
 record() {

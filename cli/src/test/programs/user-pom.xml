@@ -24,6 +24,15 @@
       </dependencyManagement>
     </profile>
     <profile>
+      <id>annotations</id>
+      <activation><property><name>annotations</name></property></activation>
+      <dependencyManagement>
+        <dependencies>
+          <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>${annotations}</version></dependency>
+        </dependencies>
+      </dependencyManagement>
+    </profile>
+    <profile>
       <id>ratis</id>
       <activation><property><name>ratis</name></property></activation>
       <dependencies>
@@ -38,9 +47,9 @@
       <activation><property><name>oldest</name></property></activation>
       <dependencyManagement>
       <dependencies>
-        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>2.15.0</version></dependency>
-        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>2.15.0</version></dependency>
-        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.15.0</version></dependency>
+        <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>3.1.9</version></dependency>
+        <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>3.1.9</version></dependency>
+        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.21</version></dependency>
         <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>4.0.2</version></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>1.7.36</version></dependency>
         <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>1.0.11</version></dependency>

@@ -41,7 +41,7 @@ final class CallerData {
     }
 
     private static String token(String name, String role) {
-        String sha256 = run("certs token " + name + " --role " + role + " --save @/" + name + ".token").findValue("sha256").asText();
+        String sha256 = run("certs token " + name + " --role " + role + " --save @/" + name + ".token").findValue("sha256").asString("");
         return "  - {name: " + name + ", role: " + role + ", sha256: '" + sha256 + "'}\n";
     }
 
@@ -105,7 +105,7 @@ final class CallerData {
     }
 
     private void expectResult(String command, String caller) {
-        String result = writer.check(command, "result").path("result").asText();
+        String result = writer.check(command, "result").path("result").asString("");
         if (!result.equals(caller)) {
             throw new IllegalStateException(command + " has the result " + result + ", and not " + caller);
         }

@@ -74,7 +74,7 @@ final class EngineData {
         run("crdt map siblings map --drop first" + A);
         run("crdt set siblings set --drop first" + A);
         writeRound("second");
-        token = run("kv put siblings last 1 --concern all" + A).path("token").asText();
+        token = run("kv put siblings last 1 --concern all" + A).path("token").asString("");
         run("kv export siblings --save @/siblings.export" + A);
     }
 

@@ -6,7 +6,6 @@ import static fixture.WriteData.attempt;
 import static fixture.WriteData.await;
 import static fixture.WriteData.run;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.tables.Request;
 import io.quorate.tables.TableClient;
@@ -21,6 +20,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The fixture of feature level 11 and of tables. One node has a Raft and a Paxos shard of {@link Shelves}. In each, the build of an index has
@@ -129,8 +129,8 @@ public final class LevelElevenData implements WriteData.Content {
 
     private static String text(JsonNode answer) {
         return answer.has("value")
-                ? answer.path("value").asText()
-                : Bytes.wrap(Base64.getDecoder().decode(answer.path("valueBase64").asText())).utf8();
+                ? answer.path("value").asString("")
+                : Bytes.wrap(Base64.getDecoder().decode(answer.path("valueBase64").asString(""))).utf8();
     }
 
     private static String append(String shard, Request<?> command) {

@@ -70,7 +70,7 @@ final class LevelNineData implements WriteData.Content {
         run("backup create @/backups/plain" + A);
         run("archive start own-raft @/archives/own --flush 1s --state-every 1s" + A);
         run("app append own-raft archived" + A);
-        await("archive list @/archives/own", answer -> answer.findValuesAsText("kind").contains("state"));
+        await("archive list @/archives/own", answer -> answer.findValuesAsString("kind").contains("state"));
         run("archive stop own-raft --yes" + A);
         run("archive start own-raft @/archives/own --flush 1s --state-every 24h" + A);
         unfinished.interruptHandOvers();

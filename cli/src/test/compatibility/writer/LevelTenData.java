@@ -9,7 +9,6 @@ import static fixture.WriteData.SECOND;
 import static fixture.WriteData.await;
 import static fixture.WriteData.run;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.failover.handover.ShardSplit;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.rpc.AdminConnector;
@@ -24,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The fixture of what release 0.4 added: {@link LevelTenBackups}, stored operations, lineage, possible losses, large results, the wall
@@ -201,7 +201,7 @@ public final class LevelTenData implements WriteData.Content {
     }
 
     private void begin(String command, String cluster) {
-        String id = run(command + " --detach" + cluster).path("operation").asText();
+        String id = run(command + " --detach" + cluster).path("operation").asString("");
         require(!id.isEmpty(), command + " has ended at once");
         interrupted.put(id, cluster);
     }
@@ -242,11 +242,11 @@ public final class LevelTenData implements WriteData.Content {
         writer.section("The interrupted operations finish by themselves, and the finished ones keep their results");
         interrupted.forEach((id, cluster) -> {
             String show = "operations show " + id + cluster;
-            JsonNode done = await(show, answer -> answer.path("state").asText().equals("done"));
+            JsonNode done = await(show, answer -> answer.path("state").asString("").equals("done"));
             require(done.path("updatedMillis").asLong() > killedMillis, id + " ended before its nodes were killed");
             writer.poll(show, "id", "kind", "subject", "state", "startedMillis");
         });
-        for (String id : writer.check("operations list" + A, "id", "kind", "state").findValuesAsText("id")) {
+        for (String id : writer.check("operations list" + A, "id", "kind", "state").findValuesAsString("id")) {
             if (!interrupted.containsKey(id)) {
                 writer.check("operations show " + id + A);
             }
@@ -262,7 +262,7 @@ public final class LevelTenData implements WriteData.Content {
 
     private void recordLosses() {
         writer.section("The possible losses of the metadata and of a node degrade the cluster until they are acknowledged");
-        List<String> ids = await("losses list" + A, answer -> answer.findValues("id").size() == 2).findValuesAsText("id");
+        List<String> ids = await("losses list" + A, answer -> answer.findValues("id").size() == 2).findValuesAsString("id");
         writer.poll("losses list" + A);
         writer.checkExit(PARTLY, "status" + A);
         ids.forEach(id -> writer.check("losses acknowledge " + id + " --yes" + A, "-"));

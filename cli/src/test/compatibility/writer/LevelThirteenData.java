@@ -53,7 +53,7 @@ public final class LevelThirteenData implements WriteData.Content {
         await("shards upgrade low" + A, answer -> true);
         List.of("low", "high").forEach(shard -> run("snapshot take " + shard + A));
         run("archive start low @/archives/low --flush 1s" + A);
-        await("archive list @/archives/low", answer -> answer.findValuesAsText("kind").contains("state"));
+        await("archive list @/archives/low", answer -> answer.findValuesAsString("kind").contains("state"));
         run(put("dan"));
         long end = run(LATE).path("lsn").asLong();
         await("archive list @/archives/low", answer -> answer.path("end").asLong() >= end);
@@ -124,7 +124,7 @@ public final class LevelThirteenData implements WriteData.Content {
     }
 
     private void expectPurses(String shard, String cluster, String purses) {
-        await(show(shard, cluster), answer -> answer.path("result").asText().equals(purses));
+        await(show(shard, cluster), answer -> answer.path("result").asString("").equals(purses));
         writer.expect("~ " + show(shard, cluster), "{\"result\":\"" + purses + "\"}");
     }
 

@@ -8,7 +8,6 @@ import static fixture.WriteData.attempt;
 import static fixture.WriteData.await;
 import static fixture.WriteData.run;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.ScrubOps;
@@ -27,6 +26,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The fixture of what release 0.5 added: declarations in the lineage, the note on an unrepaired chunk, logs that say how far they were
@@ -104,7 +104,7 @@ public final class ProtectionData implements WriteData.Content {
 
     private static void awaitBackupAfter(int number) {
         await("backup list @/archives/scheduled", answer -> answer.findParents("number").stream()
-                .anyMatch(backup -> backup.path("number").asInt() > number && backup.path("verified").isTextual()));
+                .anyMatch(backup -> backup.path("number").asInt() > number && backup.path("verified").isString()));
     }
 
     /** A restored shard reports its former standby until an operator gives that up. */
@@ -127,7 +127,7 @@ public final class ProtectionData implements WriteData.Content {
         run("standby promote promoted --yes" + B);
         JsonNode loss = await("losses list" + B, answer -> answer.findValue("id") != null);
         awaitDeclared("s1", "REPORTED");
-        run("losses acknowledge " + loss.findValue("id").asText() + " --yes" + B);
+        run("losses acknowledge " + loss.findValue("id").asString("") + " --yes" + B);
         run("shards remove promoted --yes" + A);
     }
 
@@ -219,7 +219,7 @@ public final class ProtectionData implements WriteData.Content {
         writer.poll("losses list" + B, "shard");
         writer.check("kv scan orders" + B, "key", "value");
         writer.section("The standby that was given up does not degrade the cluster");
-        String loss = writer.check("losses list" + A, "id", "shard").findValue("id").asText();
+        String loss = writer.check("losses list" + A, "id", "shard").findValue("id").asString("");
         writer.check("losses acknowledge " + loss + " --yes" + A, "-");
         writer.check("shards remove orders --yes" + A, "-");
         writer.poll("status" + A, "-");

@@ -81,7 +81,7 @@ final class RelabelData {
 
     private static void pay(int cents, String expected) {
         run(send("Pay", "ann", "zoe", cents));
-        await(show("high"), answer -> answer.path("result").asText().equals(expected));
+        await(show("high"), answer -> answer.path("result").asString("").equals(expected));
         await("tables list bank" + A, answer -> answer.at("/messages/pending").asInt(-1) == 0);
     }
 

@@ -112,8 +112,8 @@ public final class ReleaseSevenData implements WriteData.Content {
     }
 
     private static void awaitStandby() {
-        String rows = run(query("raft", SUMMARY, A)).path("value").asText();
-        await(query("raft", SUMMARY, STANDBY), answer -> answer.path("value").asText().equals(rows));
+        String rows = run(query("raft", SUMMARY, A)).path("value").asString("");
+        await(query("raft", SUMMARY, STANDBY), answer -> answer.path("value").asString("").equals(rows));
     }
 
     private void recordState(String shard, String cluster) {

@@ -9,8 +9,6 @@ import static fixture.WriteData.await;
 import static fixture.WriteData.run;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,6 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The fixture of what release 0.6 added: an outbox, the notes of archives, the lineage's facts on a backup schedule and on a split, and the
@@ -152,7 +152,7 @@ public final class ReleaseSixData implements WriteData.Content {
             writer.check("kv put " + shard + " new 1 --concern all" + A, "-");
         }
         writer.section("The outbox delivers its loss");
-        await("losses list" + A, answer -> answer.findValuesAsText("id").contains(LOSS));
+        await("losses list" + A, answer -> answer.findValuesAsString("id").contains(LOSS));
         writer.poll("losses list" + A, "id", "shard");
         writer.section("The promotion fences the halves of the split, and not the promoted shard");
         for (String half : List.of("halved-a", "halved-b")) {
@@ -186,15 +186,11 @@ public final class ReleaseSixData implements WriteData.Content {
 
     private void awaitFinding(String cluster, String code, String shard) {
         await("nodes list" + cluster, answer -> parse(attempt("status" + cluster).out()).findParents("code").stream()
-                .anyMatch(found -> found.path("code").asText().equals(code) && found.path("shard").asText().equals(shard)));
+                .anyMatch(found -> found.path("code").asString("").equals(code) && found.path("shard").asString("").equals(shard)));
         writer.expect("? status" + cluster, "{\"code\":\"" + code + "\",\"shard\":\"" + shard + "\"}");
     }
 
     private static JsonNode parse(String json) {
-        try {
-            return new ObjectMapper().readTree(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new ObjectMapper().readTree(json);
     }
 }

@@ -9,7 +9,6 @@ import static fixture.WriteData.SECOND;
 import static fixture.WriteData.await;
 import static fixture.WriteData.run;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.failover.handover.ShardSplit;
 import io.quorate.failover.handover.StandbySwitchover;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -27,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Leaves set-aside replicas, and splits, a switchover and repairs that were interrupted. Its checks finish each of them. */
 final class UnfinishedWork {
@@ -129,7 +129,7 @@ final class UnfinishedWork {
             }
         }
         writer.start("n3");
-        await("repair --dry-run" + A, answer -> answer.findValuesAsText("kind").equals(List.of("DAMAGED", "DAMAGED")));
+        await("repair --dry-run" + A, answer -> answer.findValuesAsString("kind").equals(List.of("DAMAGED", "DAMAGED")));
         Path mark = ROOT.resolve("n3/shards/repairing.damaged");
         Path file = ROOT.resolve("n3/shards/repairing.shard");
         byte[] before = Files.readAllBytes(file);
@@ -174,16 +174,16 @@ final class UnfinishedWork {
         writer.section("The interrupted switchover finishes, and the old primary follows");
         writer.check("standby switchover moved " + SECOND + " --yes" + A, "shard", "successors");
         writer.check("app append moved cancel:distant" + B, "value");
-        String words = writer.check("app append moved new" + B, "value").path("value").asText();
+        String words = writer.check("app append moved new" + B, "value").path("value").asString("");
         String follower = "app query moved all --consistency eventual" + A;
-        await(follower, answer -> answer.path("value").asText().equals(words));
+        await(follower, answer -> answer.path("value").asString("").equals(words));
         writer.poll(follower, "value");
     }
 
     private void recordSalvage() {
         writer.section("The set-aside replicas are listed, read and discarded");
         writer.poll("salvage list" + B);
-        for (String id : writer.check("salvage list" + LOST).findValuesAsText("id")) {
+        for (String id : writer.check("salvage list" + LOST).findValuesAsString("id")) {
             writer.check("salvage read " + id + " --save @/" + id + LOST, "-");
             if (id.startsWith("lost-gossip")) {
                 writer.check("shards create salvaged --consensus gossip --replicas 1" + B, "-");
@@ -193,6 +193,6 @@ final class UnfinishedWork {
                 writer.checkProbe("lines @/" + id);
             }
         }
-        run("salvage list" + B).findValuesAsText("id").forEach(id -> writer.check("salvage discard " + id + " --yes" + B, "-"));
+        run("salvage list" + B).findValuesAsString("id").forEach(id -> writer.check("salvage discard " + id + " --yes" + B, "-"));
     }
 }

@@ -1,8 +1,5 @@
 package fixture;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.Main;
 import io.quorate.cli.compatibility.DataProbe;
 import io.quorate.cli.compatibility.JsonMatch;
@@ -24,7 +21,6 @@ import io.quorate.wal.segment.SegmentedLog;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,6 +41,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Writes a fixture with the build on the class path; write-data.sh starts it. It fills some clusters, kills their nodes and packs what
@@ -232,7 +232,7 @@ public final class WriteData {
         run("slots pause events paused" + A);
         ship("first");
         for (String archive : List.of("plain", "encrypted" + KEY)) {
-            await("archive list @/archives/" + archive, answer -> answer.findValuesAsText("kind").contains("state"));
+            await("archive list @/archives/" + archive, answer -> answer.findValuesAsString("kind").contains("state"));
         }
         run("archive stop orders --yes" + A);
         run("archive stop secrets --yes" + B);
@@ -387,12 +387,8 @@ public final class WriteData {
 
     /** Repeats a command until this build's answer matches the given one, and records that as a check. */
     void require(String command, String answer) {
-        try {
-            JsonNode expected = JSON.readTree(answer);
-            await(command, actual -> JsonMatch.differences(expected, actual).isEmpty());
-        } catch (IOException e) {
-            throw new UncheckedIOException(answer + " is not JSON", e);
-        }
+        JsonNode expected = JSON.readTree(answer);
+        await(command, actual -> JsonMatch.differences(expected, actual).isEmpty());
         expect("~ " + command, answer);
     }
 
@@ -467,7 +463,7 @@ public final class WriteData {
         }
         try {
             return JSON.readTree(reply.out());
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException(command + " printed no JSON: " + reply.out(), e);
         }
     }

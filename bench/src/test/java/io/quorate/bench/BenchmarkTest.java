@@ -3,8 +3,6 @@ package io.quorate.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.bench.load.LoadMode;
 import io.quorate.bench.load.OperationKind;
 import io.quorate.bench.load.Workload;
@@ -13,6 +11,7 @@ import io.quorate.bench.measure.MeasurementPlan;
 import io.quorate.bench.measure.Role;
 import io.quorate.bench.measure.SteadyRule;
 import io.quorate.bench.system.SystemUnderTest;
+import io.quorate.statemachine.client.json.Json;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 class BenchmarkTest {
     private static final Workload WORKLOAD = new Workload(OperationKind.APPEND, LoadMode.CLOSED, 3, 1, 2, 256, 1, 0);
@@ -61,7 +61,7 @@ class BenchmarkTest {
                         "close 0",
                         "close 1",
                         "stop");
-        JsonNode report = JsonMapper.builder().build().readTree(outcome.json());
+        JsonNode report = Json.MAPPER.readTree(outcome.json());
         assertThat(report.get("appendsPerSecond").asDouble()).isPositive();
         assertThat(report.get("errors").asLong()).isZero();
         assertThat(report.get("runs").size()).isEqualTo(2);

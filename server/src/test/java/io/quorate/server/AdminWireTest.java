@@ -2,10 +2,6 @@ package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.arbiter.ArbiterProtocol;
 import io.quorate.failover.backup.PlaceOps;
 import io.quorate.failover.backup.ScheduleOps;
@@ -15,6 +11,7 @@ import io.quorate.failover.procedure.OperationOps;
 import io.quorate.failover.procedure.calls.ArbiterCalls;
 import io.quorate.failover.procedure.calls.PolicyCalls;
 import io.quorate.server.support.SupportOps;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.admin.RequestReport;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -52,6 +49,10 @@ import java.util.stream.StreamSupport;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Pins the JSON of the admin operations. Each line of {@code admin-wire.txt} was sent between nodes and commands that built their JSON
@@ -106,7 +107,7 @@ class AdminWireTest {
                 }
             }
         }
-        ObjectMapper mapper = new ObjectMapper();
+        ObjectMapper mapper = Json.MAPPER;
         for (String line : Files.readAllLines(Path.of("src/test/resources/admin-wire.txt"))) {
             int at = line.indexOf(" {");
             pinned.add(new Message(line.substring(0, at), (ObjectNode) mapper.readTree(line.substring(at))));
@@ -132,7 +133,7 @@ class AdminWireTest {
 
     @Test
     void aMissingOrMistypedFieldIsReadOrRefusedInPlainWords() throws IOException {
-        JsonNode wrong = new ObjectMapper().readTree("[null, -1, true, \"?\", [7], {}]");
+        JsonNode wrong = Json.MAPPER.readTree("[null, -1, true, \"?\", [7], {}]");
         for (Message message : pinned) {
             for (Map.Entry<String, JsonNode> field : message.json().properties()) {
                 assertReadOrInvalid(message.name(), message.json().deepCopy().without(field.getKey()));
@@ -159,7 +160,7 @@ class AdminWireTest {
             for (JsonNode set : json.findValues(field)) {
                 if (set instanceof ArrayNode array) {
                     List<JsonNode> sorted = StreamSupport.stream(array.spliterator(), false)
-                            .sorted(Comparator.comparing(JsonNode::asText))
+                            .sorted(Comparator.comparing(JsonNode::asString))
                             .toList();
                     array.removeAll().addAll(sorted);
                 }

@@ -11,7 +11,6 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.TreeNode;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -47,6 +46,7 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.UUID;
 import java.util.concurrent.ScheduledExecutorService;
+import tools.jackson.core.TreeNode;
 
 /** The picture of docs/ARCHITECTURE.md, held. */
 @AnalyzeClasses(

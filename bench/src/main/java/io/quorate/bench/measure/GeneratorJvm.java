@@ -1,9 +1,8 @@
 package io.quorate.bench.measure;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.cli.process.ParentWatch;
 import io.quorate.cli.process.ProcessFailedException;
+import io.quorate.statemachine.client.json.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -14,7 +13,6 @@ import java.util.function.Consumer;
 
 /** Runs a load generator in a new JVM, so that it is equally cold for every system. The task and its result travel as JSON. */
 public final class GeneratorJvm {
-    private static final ObjectMapper JSON = JsonMapper.builder().build();
     private static final String RESULT = "result: ";
 
     private GeneratorJvm() {}
@@ -36,14 +34,14 @@ public final class GeneratorJvm {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-        command.addAll(List.of(task.getClass().getName(), JSON.writeValueAsString(task)));
+        command.addAll(List.of(task.getClass().getName(), Json.MAPPER.writeValueAsString(task)));
         Process generator =
                 new ProcessBuilder(command).redirectErrorStream(true).start();
         try (BufferedReader lines = generator.inputReader()) {
             String last = "";
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.startsWith(RESULT)) {
-                    return JSON.readValue(line.substring(RESULT.length()), resultType);
+                    return Json.parse(line.substring(RESULT.length()), resultType);
                 }
                 progress.accept(line);
                 last = line;
@@ -59,11 +57,11 @@ public final class GeneratorJvm {
     /** Reads the task in the new JVM, which from then on ends when its parent does. */
     public static <T> T accept(String[] args, Class<T> taskType) throws IOException {
         ParentWatch.onParentGone(System.in, () -> System.exit(1));
-        return JSON.readValue(args[0], taskType);
+        return Json.parse(args[0], taskType);
     }
 
     /** Sends the result to the parent, which then ends this JVM. */
-    public static void reply(Record result) throws IOException {
-        System.out.println(RESULT + JSON.writeValueAsString(result));
+    public static void reply(Record result) {
+        System.out.println(RESULT + Json.MAPPER.writeValueAsString(result));
     }
 }

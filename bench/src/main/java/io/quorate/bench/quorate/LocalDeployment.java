@@ -1,6 +1,5 @@
 package io.quorate.bench.quorate;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.quorate.bench.system.LaunchSettings;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.statemachine.client.ClientConfig;
@@ -22,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Node processes on this machine, each with a replica of the shards {@code bench}, {@code bench-2} and so on.
@@ -93,7 +93,7 @@ public record LocalDeployment(int replicas, Map<String, String> nodeSettings, Op
         StringBuilder lines = new StringBuilder(NodeSettings.lines(nodeSettings));
         lines.append("preset: " + setup.preset() + "\n");
         applicationJar.ifPresent(jar -> lines.append(
-                "applications: [" + TextNode.valueOf(jar.toAbsolutePath().toString()) + "]\n"));
+                "applications: [" + StringNode.valueOf(jar.toAbsolutePath().toString()) + "]\n"));
         if (!nodeSettings.isEmpty()) {
             NodeSettings.check(lines.toString());
         }

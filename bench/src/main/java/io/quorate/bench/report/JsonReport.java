@@ -1,8 +1,5 @@
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.load.ErrorCount;
 import io.quorate.bench.load.OperationKind;
 import io.quorate.bench.load.Workload;
@@ -17,6 +14,9 @@ import io.quorate.bench.measure.SystemSummary;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A comparison as one JSON object.

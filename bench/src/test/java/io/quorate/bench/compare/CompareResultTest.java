@@ -7,8 +7,6 @@ import static io.quorate.bench.compare.ComparedSystem.RAFT;
 import static io.quorate.bench.compare.ComparedSystem.SOFAJRAFT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.bench.failover.LeaderChanges;
 import io.quorate.bench.measure.ProcessCpu;
 import io.quorate.bench.measure.PutFigures;
@@ -16,6 +14,7 @@ import io.quorate.bench.report.ColdStartPlot;
 import io.quorate.bench.report.ComparePage;
 import io.quorate.bench.report.CompareTables;
 import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.client.json.Json;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +23,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
 import org.xml.sax.InputSource;
+import tools.jackson.databind.JsonNode;
 
 class CompareResultTest {
     @Test
@@ -113,7 +113,7 @@ class CompareResultTest {
                         "raft 9,000; 1,000; 4,000 1.00 to 9.00 2.00 to 18.0 10 to 90 5 to 45",
                         "raft 2.00 to 18.00 100 to 900 10 to 90");
         assertThat(ComparePage.html(result)).contains("reads per second", "leader CPU", "Idle: CPU time", "10 to 90");
-        JsonNode json = new ObjectMapper().readTree(Output.toJson(result));
+        JsonNode json = Json.MAPPER.readTree(Output.toJson(result));
         assertThat(json.at("/trials/0/replicaCpu/reads/leaderMicros").asDouble())
                 .isEqualTo(40);
         assertThat(json.at("/trials/0/idle/0/threads").asLong()).isEqualTo(40);

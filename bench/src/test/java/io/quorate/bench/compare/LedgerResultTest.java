@@ -2,18 +2,18 @@ package io.quorate.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.bench.compare.LedgerResult.Compactions;
 import io.quorate.bench.measure.PutFigures;
 import io.quorate.bench.report.LedgerReport;
 import io.quorate.bench.workload.KeyDistribution;
 import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.client.json.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class LedgerResultTest {
     private static final Compactions WHOLE = new Compactions(1, true, true, 777 << 20, 1 << 20, 2 << 20);
@@ -23,7 +23,7 @@ class LedgerResultTest {
         LedgerResult result =
                 result(trial(ComparedSystem.RAFT, 900, 100, 400), trial(ComparedSystem.SOFAJRAFT, 200, 250, 50));
 
-        JsonNode json = new ObjectMapper().readTree(Output.toJson(result));
+        JsonNode json = Json.MAPPER.readTree(Output.toJson(result));
         assertThat(json.at("/trials/0/perSecond").asDouble()).isEqualTo(400);
         assertThat(json.at("/ratiosToSofajraft/raft/p99Millis").asDouble()).isEqualTo(0.5);
         assertThat(LedgerReport.text(result)).contains("400 (2.00");
@@ -43,8 +43,8 @@ class LedgerResultTest {
                 trial(ComparedSystem.RAFT, KeyDistribution.ZIPFIAN, WHOLE, 800),
                 trial(ComparedSystem.SOFAJRAFT, KeyDistribution.ZIPFIAN, WHOLE, 100));
 
-        JsonNode json = new ObjectMapper().readTree(Output.toJson(result));
-        assertThat(json.path("totalRatiosToSofajraft").findValuesAsText("perSecond"))
+        JsonNode json = Json.MAPPER.readTree(Output.toJson(result));
+        assertThat(json.path("totalRatiosToSofajraft").findValuesAsString("perSecond"))
                 .containsExactly("1.5", "8.0");
         assertThat(json.at("/ratiosToSofajraft/raft/perSecond").asDouble()).isEqualTo(0.5);
         assertThat(result.warnings()).isEmpty();

@@ -2,12 +2,12 @@ package io.quorate.bench.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.statemachine.client.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class FailoverComparisonTest {
     @Test
@@ -18,7 +18,7 @@ class FailoverComparisonTest {
         FailoverComparison comparison = new FailoverComparison(reports);
 
         assertThat(comparison.text()).startsWith("raft: kill").endsWith("paxos has 0.25 times the median gap of raft");
-        JsonNode json = new ObjectMapper().valueToTree(comparison);
+        JsonNode json = Json.MAPPER.valueToTree(comparison);
         assertThat(json.path("p50Ratios")).hasToString("{\"paxos\":0.25}");
         assertThat(json.at("/engines/raft/p50Millis").asDouble()).isEqualTo(200);
     }

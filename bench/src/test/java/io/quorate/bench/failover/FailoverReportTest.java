@@ -3,10 +3,10 @@ package io.quorate.bench.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 class FailoverReportTest {
     private static final FailoverReport REPORT =
@@ -29,7 +29,7 @@ class FailoverReportTest {
         assertThat(json.path("gapsMillis")).hasSize(4);
         assertThat(json.path("acknowledged").asLong()).isEqualTo(12);
         assertThat(json.path("failed").asLong()).isEqualTo(3);
-        assertThat(json.path("disturbance").asText()).isEqualToIgnoringCase("kill");
+        assertThat(json.path("disturbance").asString()).isEqualToIgnoringCase("kill");
     }
 
     @Test

@@ -3,27 +3,27 @@ package io.quorate.bench.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.bench.measure.Comparison;
 import io.quorate.bench.measure.ResultSamples;
 import io.quorate.bench.measure.Role;
+import io.quorate.statemachine.client.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class JsonReportTest {
     private static JsonNode json(Comparison comparison) throws Exception {
         String text = JsonReport.of(comparison, ReportSamples.HEADER).toString();
         assertThat(text).doesNotContain("\n");
-        return JsonMapper.builder().build().readTree(text);
+        return Json.MAPPER.readTree(text);
     }
 
     @Test
     void topLevelHoldsTheMediansOfTheSubjectAndTheRatios() throws Exception {
         JsonNode json = json(ReportSamples.COMPARISON);
 
-        assertThat(json.get("system").asText()).isEqualTo("quorate");
+        assertThat(json.get("system").asString()).isEqualTo("quorate");
         assertThat(json.get("appendsPerSecond").asDouble()).isEqualTo(41_000);
         assertThat(json.get("readsPerSecond").asDouble()).isZero();
         assertThat(json.get("p50Millis").asDouble()).isCloseTo(1.0, within(0.01));
@@ -35,9 +35,9 @@ class JsonReportTest {
         assertThat(json.get("clients").asInt()).isEqualTo(4);
         assertThat(json.get("outstanding").asInt()).isEqualTo(2);
         assertThat(json.get("valueBytes").asInt()).isEqualTo(256);
-        assertThat(json.get("mode").asText()).isEqualTo("closed");
-        assertThat(json.get("operation").asText()).isEqualTo("append");
-        assertThat(json.at("/settings/shards").asText()).isEqualTo("4");
+        assertThat(json.get("mode").asString()).isEqualTo("closed");
+        assertThat(json.get("operation").asString()).isEqualTo("append");
+        assertThat(json.at("/settings/shards").asString()).isEqualTo("4");
         assertThat(json.at("/systems/1/settings").size()).isZero();
         assertThat(json.get("steady").isBoolean()).isTrue();
         assertThat(json.get("warmupSeconds").asDouble()).isEqualTo(5);
@@ -50,7 +50,7 @@ class JsonReportTest {
         JsonNode json = json(ReportSamples.COMPARISON);
 
         assertThat(json.at("/cpu/processes").size()).isEqualTo(3);
-        assertThat(json.at("/cpu/processes/0/name").asText()).isEqualTo("s1");
+        assertThat(json.at("/cpu/processes/0/name").asString()).isEqualTo("s1");
         assertThat(json.at("/cpu/processes/0/cores").asDouble()).isEqualTo(0.5);
         assertThat(json.at("/cpu/processes/0/share").asDouble()).isEqualTo(0.5);
         assertThat(json.at("/cpu/totalCores").asDouble()).isEqualTo(1.0);
@@ -69,7 +69,7 @@ class JsonReportTest {
 
         List<String> order = new ArrayList<>();
         for (JsonNode run : json.get("runs")) {
-            order.add(run.get("system").asText() + run.get("round").asInt());
+            order.add(run.get("system").asString() + run.get("round").asInt());
             assertThat(run.get("errorsByKind")
                             .get("TimeoutException")
                             .get("count")

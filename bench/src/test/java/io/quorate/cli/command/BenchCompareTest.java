@@ -3,10 +3,9 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.bench.peer.PeerServers;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.statemachine.client.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 class BenchCompareTest {
     private static final String SHORT =
@@ -77,7 +77,7 @@ class BenchCompareTest {
                 ExitCode.OK);
 
         assertThat(result.path("trials")).hasSize(2).allSatisfy(BenchCompareTest::assertComplete);
-        assertThat(result.path("ratiosToSofajraft").findValuesAsText("phase"))
+        assertThat(result.path("ratiosToSofajraft").findValuesAsString("phase"))
                 .contains("one", "reads", "kills", "idle");
         assertThat(page)
                 .content()
@@ -99,9 +99,9 @@ class BenchCompareTest {
             assertThat(trial.at("/total/serverCpuMicros").asDouble()).isPositive();
             assertThat(trial.path("rounds")).hasSize(2);
             assertThat(trial.path("p99Millis").asDouble()).isPositive();
-            assertThat(trial.path("checked").asText()).isEqualTo("4,096 accounts with a sum of 4,096,000");
+            assertThat(trial.path("checked").asString()).isEqualTo("4,096 accounts with a sum of 4,096,000");
         });
-        assertThat(result.path("totalRatiosToSofajraft").findValuesAsText("distribution"))
+        assertThat(result.path("totalRatiosToSofajraft").findValuesAsString("distribution"))
                 .containsExactly("uniform", "zipfian");
         assertThat(page)
                 .content()
@@ -116,8 +116,8 @@ class BenchCompareTest {
                         + " --peer-build peers/target --quorate-jvm-arg=-XX:NoSuchOption",
                 ExitCode.FAILED);
 
-        assertThat(result.at("/problems/0").asText()).startsWith("raft failed");
-        assertThat(result.path("trials").findValuesAsText("system")).containsExactly("sofajraft");
+        assertThat(result.at("/problems/0").asString()).startsWith("raft failed");
+        assertThat(result.path("trials").findValuesAsString("system")).containsExactly("sofajraft");
     }
 
     @Test
@@ -152,7 +152,7 @@ class BenchCompareTest {
                 ExitCode.OK);
 
         assertThat(result.at("/trials/0/loads/reads/p50Millis").asDouble()).isPositive();
-        assertThat(result.at("/warnings/0").asText())
+        assertThat(result.at("/warnings/0").asString())
                 .isEqualTo("raft-grpc/rocksdb, phase warm: not warm within --warmup-max");
         try (Stream<Path> kept = Files.list(directory)) {
             assertThat(kept)
@@ -170,7 +170,7 @@ class BenchCompareTest {
                         + " --quorate-jvm-arg=-XX:+NoSuchOption",
                 ExitCode.FAILED);
 
-        assertThat(result.at("/problems/0").asText()).contains("raft/none failed", "NoSuchOption");
+        assertThat(result.at("/problems/0").asString()).contains("raft/none failed", "NoSuchOption");
         assertThat(result.at("/trials/1/loads/one/perSecond").asDouble()).isPositive();
     }
 
@@ -202,7 +202,7 @@ class BenchCompareTest {
                         "ycsb --keys 100 --clients 4 --warmup 0s --duration 500ms --systems " + system, ExitCode.OK)
                 .at("/trials/0");
 
-        assertThat(trial.findValuesAsText("name")).containsExactly("load", "a", "b", "c", "f");
+        assertThat(trial.findValuesAsString("name")).containsExactly("load", "a", "b", "c", "f");
         assertThat(trial.at("/phases/0/writes/count").asLong()).isEqualTo(100);
         assertThat(trial.at("/phases/3/verified").asLong()).isPositive();
         assertThat(trial.path("phases"))
@@ -214,7 +214,7 @@ class BenchCompareTest {
     void aProblemFailsTheYcsbCommand() throws IOException {
         JsonNode result = bench("ycsb --systems raft --jvm-arg=-XX:+NoSuchOption", ExitCode.FAILED);
 
-        assertThat(result.at("/problems/0").asText()).contains("raft", "NoSuchOption");
+        assertThat(result.at("/problems/0").asString()).contains("raft", "NoSuchOption");
     }
 
     @Test
@@ -232,7 +232,7 @@ class BenchCompareTest {
                         "growth --consensus paxos --shards 1,3 --keys 100,1000 --warmup 0s --duration 1s", ExitCode.OK)
                 .path("steps");
 
-        assertThat(steps.findValuesAsText("keys")).containsExactly("100", "1000");
+        assertThat(steps.findValuesAsString("keys")).containsExactly("100", "1000");
         assertThat(steps).allSatisfy(step -> {
             assertThat(step.at("/appends/errors")).isEmpty();
             assertThat(step.at("/appends/serverCpuMicros").asDouble()).isPositive();
@@ -245,8 +245,7 @@ class BenchCompareTest {
             assertThat(load.path("p50Millis").asDouble()).isPositive();
             assertThat(load.path("errors")).isEmpty();
         });
-        assertThat(trial.path("warmUps").fieldNames())
-                .toIterable()
+        assertThat(trial.path("warmUps").propertyNames())
                 .containsExactly("warm", "256", "64", "one", "reads");
         assertThat(trial.path("replicaCpu")).anySatisfy(cpu -> {
             assertThat(cpu.path("leaderMicros").asDouble()).isPositive();
@@ -274,6 +273,6 @@ class BenchCompareTest {
                         .split(" "));
         assertThat(run.status()).as("%s%s", run.err(), run.out()).isEqualTo(expected.status());
 
-        return new ObjectMapper().readTree(run.out());
+        return Json.MAPPER.readTree(run.out());
     }
 }

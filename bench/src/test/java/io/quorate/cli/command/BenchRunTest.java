@@ -2,8 +2,6 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.cli.command.support.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +12,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The benchmarks as commands, with the processes that they start; as short as they get, so that figures mean nothing. */
 class BenchRunTest {
@@ -51,7 +51,7 @@ class BenchRunTest {
     void idleShardsAreMeasuredAtEachStep() throws Exception {
         String command = "bench idle --consensus paxos --shards 1,20 --settle 0s --duration 1s --restart --json";
         JsonNode report = json(run(List.of(QUICK), command.split(" ")).out());
-        assertThat(report.path("restarts").findValuesAsText("shards")).containsExactly("20");
+        assertThat(report.path("restarts").findValuesAsString("shards")).containsExactly("20");
         assertThat(report.at("/restarts/0/failoverSeconds").isNumber()).isTrue();
         JsonNode samples = report.at("/recoveries/0/samples");
         JsonNode last = samples.get(samples.size() - 1);
@@ -59,8 +59,8 @@ class BenchRunTest {
         assertThat(last.path("elections").asInt()).isGreaterThanOrEqualTo(20);
         assertThat(last.path("cpuSeconds").asDouble()).isPositive();
         JsonNode steps = report.path("steps");
-        assertThat(steps.findValuesAsText("shards")).containsExactly("1", "20");
-        assertThat(steps.findValuesAsText("node")).containsExactly("n1", "n2", "n3", "n1", "n2", "n3");
+        assertThat(steps.findValuesAsString("shards")).containsExactly("1", "20");
+        assertThat(steps.findValuesAsString("node")).containsExactly("n1", "n2", "n3", "n1", "n2", "n3");
         for (String growing : List.of("liveHeapBytes", "openFiles")) {
             assertThat(steps.at("/0/nodes/0/" + growing).asLong())
                     .as(growing)
@@ -94,18 +94,18 @@ class BenchRunTest {
             assertThat(report.path(positive).isNumber()).as(positive).isTrue();
             assertThat(report.path(positive).asDouble()).as(positive).isPositive();
         }
-        assertThat(report.path("system").asText()).isEqualTo("quorate");
+        assertThat(report.path("system").asString()).isEqualTo("quorate");
         assertThat(report.path("errors").asLong(-1))
                 .as("%s", report.path("errorsByKind"))
                 .isZero();
         assertThat(report.path("clients").asInt()).isEqualTo(4);
         assertThat(report.path("valueBytes").asInt()).isEqualTo(256);
-        assertThat(report.path("mode").asText()).isEqualTo("closed");
-        assertThat(report.path("runs").findValuesAsText("system"))
+        assertThat(report.path("mode").asString()).isEqualTo("closed");
+        assertThat(report.path("runs").findValuesAsString("system"))
                 .containsExactlyInAnyOrder("quorate", "ratis-defaults", "ratis-tuned");
-        assertThat(report.path("cpu").path("processes").findValuesAsText("name"))
+        assertThat(report.path("cpu").path("processes").findValuesAsString("name"))
                 .contains("n1", "n2", "n3");
-        assertThat(report.path("runs").get(0).path("leader").asText()).isIn("n1", "n2", "n3");
+        assertThat(report.path("runs").get(0).path("leader").asString()).isIn("n1", "n2", "n3");
         assertThat(run.out()).contains("quorate 1", "the throughput of bare Ratis tuned");
         assertThat(page).content().contains("</html>", "quorate").doesNotContain("src=\"http");
         assertThatNothingIsLeftBut("bench.json", "bench.html");
@@ -188,11 +188,11 @@ class BenchRunTest {
                 .as("%s", report.path("errorsByKind"))
                 .isZero();
         JsonNode settings = report.path("settings");
-        assertThat(settings.path("shards").asText()).isEqualTo("3");
-        assertThat(settings.path("preset").asText()).isEqualTo("many-shards");
-        assertThat(settings.path("readFrom").asText()).isEqualTo("secondary");
-        assertThat(settings.path("consistency").asText()).isEqualTo("bounded=5s");
-        assertThat(report.path("description").asText()).contains("shards 3", "readFrom secondary");
+        assertThat(settings.path("shards").asString()).isEqualTo("3");
+        assertThat(settings.path("preset").asString()).isEqualTo("many-shards");
+        assertThat(settings.path("readFrom").asString()).isEqualTo("secondary");
+        assertThat(settings.path("consistency").asString()).isEqualTo("bounded=5s");
+        assertThat(report.path("description").asString()).contains("shards 3", "readFrom secondary");
         assertThatNothingIsLeftBut();
     }
 
@@ -202,12 +202,12 @@ class BenchRunTest {
         CommandRun run =
                 run(SHORT, "bench append --json --clients 100 --mode open --rate 200 --slot --keep".split(" "));
         JsonNode report = json(run.out());
-        assertThat(report.path("mode").asText()).isEqualTo("open");
+        assertThat(report.path("mode").asString()).isEqualTo("open");
         assertThat(report.path("errors").asLong(-1))
                 .as("%s", report.path("errorsByKind"))
                 .isZero();
         assertThat(report.path("appendsPerSecond").asDouble()).isBetween(1.0, 400.0);
-        assertThat(report.at("/settings/slot").asText()).isEqualTo("unread");
+        assertThat(report.at("/settings/slot").asString()).isEqualTo("unread");
         String kept = "bench-quorate-1-" + ProcessHandle.current().pid();
         assertThatNothingIsLeftBut(kept);
         for (String node : List.of("n1", "n2", "n3")) {

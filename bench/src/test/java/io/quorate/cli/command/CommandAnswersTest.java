@@ -3,7 +3,6 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** What commands have in common against a cluster: one JSON object, applications kept apart, nodes found, outages followed. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -277,7 +277,7 @@ class CommandAnswersTest {
                 + 1;
         assertThat(slotsAfter("slots pause events reader").toString())
                 .contains("\"condition\":\"paused\"", "\"maxBytes\":10000000000");
-        assertThat(slotsAfter("slots resume events reader").findValuesAsText("condition"))
+        assertThat(slotsAfter("slots resume events reader").findValuesAsString("condition"))
                 .containsExactly("active");
         assertThat(slotsAfter("slots confirm events reader " + lsn)
                         .at("/0/confirmed")
@@ -285,9 +285,9 @@ class CommandAnswersTest {
                 .isEqualTo(lsn);
         json("archive start events " + directory.resolve("stopped"));
         json("standby attach events 127.0.0.1:1");
-        assertThat(slotsAfter("archive stop events --yes").findValuesAsText("name"))
+        assertThat(slotsAfter("archive stop events --yes").findValuesAsString("name"))
                 .containsExactlyInAnyOrder("reader", "standby");
-        assertThat(slotsAfter("standby detach events --yes").findValuesAsText("name"))
+        assertThat(slotsAfter("standby detach events --yes").findValuesAsString("name"))
                 .containsExactly("reader");
         assertThat(slotsAfter("slots drop events reader --yes")).isEmpty();
     }
@@ -403,9 +403,9 @@ class CommandAnswersTest {
                 .as("3 of its 4 voters are left")
                 .endsWith("not if one more voter is lost: orders");
         JsonNode status = cluster.json(ExitCode.PARTLY, "status");
-        assertThat(status.path("state").asText()).isEqualTo("degraded");
+        assertThat(status.path("state").asString()).isEqualTo("degraded");
         assertThat(status.path("nodesUp").asInt()).isEqualTo(3);
-        assertThat(status.path("nodes").findValuesAsText("node")).contains("n1", "n2", "n3", "n4");
+        assertThat(status.path("nodes").findValuesAsString("node")).contains("n1", "n2", "n3", "n4");
     }
 
     /** Who was elected, or lost, takes a moment to get around. */

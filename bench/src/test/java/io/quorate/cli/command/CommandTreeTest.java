@@ -2,9 +2,6 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
@@ -17,6 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Holds for every command, also for those that are added later. */
 class CommandTreeTest {
@@ -144,8 +144,8 @@ class CommandTreeTest {
         assertThat(run.err()).isEmpty();
         JsonNode error = ONE_OBJECT.readTree(run.out()).path("error");
         assertThat(error.path("exit").asInt()).isEqualTo(ExitCode.USAGE.status());
-        assertThat(error.path("kind").asText()).isEqualTo("usage");
-        assertThat(error.path("message").asText()).isNotBlank();
+        assertThat(error.path("kind").asString()).isEqualTo("usage");
+        assertThat(error.path("message").asString()).isNotBlank();
     }
 
     @Test

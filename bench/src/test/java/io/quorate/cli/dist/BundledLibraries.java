@@ -1,9 +1,5 @@
 package io.quorate.cli.dist;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,6 +16,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Finds the libraries that a jar has copies of, such as Netty and gRPC in Ratis. As a program, it adds those of its class path to a
@@ -55,9 +55,9 @@ final class BundledLibraries {
     static void addTo(JsonNode bom, List<Path> jars) throws IOException {
         ArrayNode components = bom.withArray("components");
         for (JsonNode component : components.deepCopy()) {
-            String file = component.path("name").asText() + "-"
-                    + component.path("version").asText() + ".jar";
-            String reference = component.path("bom-ref").asText();
+            String file = component.path("name").asString() + "-"
+                    + component.path("version").asString() + ".jar";
+            String reference = component.path("bom-ref").asString();
             Path jar = jars.stream()
                     .filter(path -> path.endsWith(file))
                     .findFirst()
@@ -86,7 +86,7 @@ final class BundledLibraries {
     private static ArrayNode dependenciesOf(JsonNode bom, String reference) {
         ArrayNode graph = bom.withArray("dependencies");
         for (JsonNode entry : graph) {
-            if (entry.path("ref").asText().equals(reference)) {
+            if (entry.path("ref").asString().equals(reference)) {
                 return entry.withArray("dependsOn");
             }
         }

@@ -2,14 +2,14 @@ package io.quorate.cli.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.thirdparty.io.grpc.internal.GrpcUtil;
 import org.apache.ratis.thirdparty.io.netty.util.Version;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 class BundledLibrariesTest {
     private static final String RATIS = "ratis-thirdparty-misc";
@@ -30,7 +30,7 @@ class BundledLibrariesTest {
 
         String netty = Version.identify().values().iterator().next().artifactVersion();
         String grpc = GrpcUtil.getGrpcBuildVersion().getImplementationVersion();
-        assertThat(bom.findValuesAsText("purl"))
+        assertThat(bom.findValuesAsString("purl"))
                 .contains(
                         "pkg:maven/io.netty/netty-codec-http2@" + netty + "?type=jar",
                         "pkg:maven/io.grpc/grpc-netty@" + grpc + "?type=jar")
@@ -38,10 +38,10 @@ class BundledLibrariesTest {
                 .as("Ratis depends on these, but leaves them out")
                 .noneMatch(purl -> purl.contains("/slf4j-api@") || purl.contains("/netty-codec-socks@"))
                 .doesNotHaveDuplicates();
-        List<String> references = bom.findValuesAsText("bom-ref");
-        assertThat(bom.findValuesAsText("ref")).isEqualTo(references);
+        List<String> references = bom.findValuesAsString("bom-ref");
+        assertThat(bom.findValuesAsString("ref")).isEqualTo(references);
         assertThat(bom.at("/dependencies/0/dependsOn"))
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .isEqualTo(references.subList(1, references.size()));
     }
 }

@@ -3,11 +3,8 @@ package io.quorate.cli.logging;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
 import io.quorate.server.support.LogTemplate;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -25,10 +22,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.ObjectWriter;
 
 /** Writes an event as one line of JSON. The line is ASCII, so no reader finds a line separator in it. */
 final class JsonLayout extends LayoutBase<ILoggingEvent> {
-    private static final ObjectWriter JSON = new ObjectMapper().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
+    private static final ObjectWriter JSON = Json.MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
     private static final int EVENT_WORDS = 6;
@@ -61,11 +60,7 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
             fields.put("exception", event.getThrowableProxy().getClassName());
             fields.put("stack", ThrowableProxyUtil.asString(event.getThrowableProxy()));
         }
-        try {
-            return JSON.writeValueAsString(fields) + System.lineSeparator();
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a map of texts cannot be written as JSON", e);
-        }
+        return JSON.writeValueAsString(fields) + System.lineSeparator();
     }
 
     /** The prefix of a message names the node, the shard, or both with a slash between them. */

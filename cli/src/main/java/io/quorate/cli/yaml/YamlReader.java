@@ -1,25 +1,29 @@
 package io.quorate.cli.yaml;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.quorate.cli.setting.SmallFile;
 import io.quorate.cli.yaml.YamlValue.Entry;
 import io.quorate.cli.yaml.YamlValue.Mapping;
 import io.quorate.cli.yaml.YamlValue.Scalar;
 import io.quorate.cli.yaml.YamlValue.Sequence;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.quorate.statemachine.client.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLParser;
+import tools.jackson.dataformat.yaml.YAMLReadFeature;
 
 /**
  * Reads one YAML or JSON document into values that know their lines. Aliases, keys that occur twice and deep nesting are refused,
@@ -29,6 +33,9 @@ final class YamlReader {
     private static final int MAX_DEPTH = 32;
     /** The time that the YAML scanner takes for a line grows with the square of its length. JSON has no such limit. */
     private static final int MAX_LINE_CHARS = 256 << 10;
+
+    /** These end a line in YAML 1.1, but not in 1.2, where a comment would hide the setting after one. */
+    private static final Pattern OTHER_LINE_ENDS = Pattern.compile("[\\x85\\u2028\\u2029]");
 
     private final String file;
     private final JsonParser parser;
@@ -49,14 +56,14 @@ final class YamlReader {
             // The YAML parser refuses some JSON, such as that which is indented by tabs.
             try {
                 return read(file, text, json());
-            } catch (JsonProcessingException e) {
+            } catch (JacksonException e) {
                 notJson = syntax(e, "JSON");
             }
         }
         try {
             requireShortLines(file, text);
-            return read(file, text, yaml());
-        } catch (JsonProcessingException e) {
+            return read(file, OTHER_LINE_ENDS.matcher(text).replaceAll("\n"), yaml(text.length()));
+        } catch (JacksonException e) {
             boolean meantJson = notJson != null && text.matches("(?s)\\s*(/|\\{\\s*\").*");
             ConfigProblem notYaml = syntax(e, "YAML");
             throw new ConfigException(
@@ -68,28 +75,28 @@ final class YamlReader {
         }
     }
 
-    private static Mapping read(String file, String text, JsonFactory format) throws JsonProcessingException {
-        try (JsonParser parser = format.createParser(text)) {
+    private static Mapping read(String file, String text, TokenStreamFactory format) {
+        try (JsonParser parser = format.createParser(ObjectReadContext.empty(), text)) {
             return new YamlReader(file, parser).document();
-        } catch (JsonProcessingException e) {
-            throw e;
-        } catch (IOException e) {
-            throw new UncheckedIOException("reading from memory", e);
         }
     }
 
     private static JsonFactory json() {
-        return JsonFactory.builder()
+        return Json.factory()
                 .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_TRAILING_COMMA)
                 .build();
     }
 
-    private static JsonFactory yaml() {
-        LoaderOptions options = new LoaderOptions();
-        options.setCodePointLimit(SmallFile.MAX_BYTES);
+    /** The core schema of YAML 1.2 reads {@code ~} as null. Other values are only read as text, so {@code 089} is no bad number. */
+    private static YAMLFactory yaml(int length) {
         return YAMLFactory.builder()
-                .loaderOptions(options)
-                .enable(YAMLParser.Feature.EMPTY_STRING_AS_NULL)
+                .loadSettings(LoadSettings.builder()
+                        .setSchema(new CoreSchema())
+                        .setCodePointLimit(SmallFile.MAX_BYTES)
+                        .setBufferSize(length + 1) // The scanner fails if its buffer ends within a surrogate pair.
+                        .setAllowDuplicateKeys(true) // This class refuses them, and names both lines.
+                        .build())
+                .disable(YAMLReadFeature.PARSE_OCTAL_NUMBERS)
                 .build();
     }
 
@@ -104,21 +111,20 @@ final class YamlReader {
         }
     }
 
-    private static ConfigProblem syntax(JsonProcessingException e, String format) {
-        if (e.getCause() instanceof MarkedYAMLException marked && marked.getProblemMark() != null) {
-            String context = marked.getContextMark() == null
-                    ? ""
-                    : " (" + marked.getContext() + " from line "
-                            + (marked.getContextMark().getLine() + 1) + ")";
+    private static ConfigProblem syntax(JacksonException e, String format) {
+        if (e.getCause() instanceof MarkedYamlEngineException marked
+                && marked.getProblemMark().isPresent()) {
+            String context = marked.getContextMark()
+                    .map(mark -> " (" + marked.getContext() + " from line " + (mark.getLine() + 1) + ")")
+                    .orElse("");
             return new ConfigProblem(
-                    marked.getProblemMark().getLine() + 1, "not valid YAML: " + marked.getProblem() + context);
+                    marked.getProblemMark().get().getLine() + 1, "not valid YAML: " + marked.getProblem() + context);
         }
         int line = e.getLocation() == null ? 0 : Math.max(0, e.getLocation().getLineNr());
-        String reason = e.getOriginalMessage().replaceFirst(" \\([^(]*\\[Source: .*", "");
-        return new ConfigProblem(line, "not valid " + format + ": " + reason);
+        return new ConfigProblem(line, "not valid " + format + ": " + Json.reason(e));
     }
 
-    private Mapping document() throws IOException {
+    private Mapping document() {
         if (parser.nextToken() == null) {
             throw problem(0, "is empty");
         }
@@ -132,14 +138,14 @@ final class YamlReader {
         throw problem(root.line(), "expected lines of the form 'key: value'");
     }
 
-    private YamlValue value() throws IOException {
+    private YamlValue value() {
         int line = line();
         if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
             throw problem(line, "aliases are not supported: write the value out");
         }
         JsonToken token = parser.currentToken();
         if (!token.isStructStart()) {
-            return new Scalar(token == JsonToken.VALUE_NULL ? "" : parser.getText(), line);
+            return new Scalar(token == JsonToken.VALUE_NULL ? "" : parser.getString(), line);
         }
         if (++depth > MAX_DEPTH) {
             throw problem(line, "lists and sections are nested deeper than the limit of " + MAX_DEPTH + " levels");
@@ -149,7 +155,7 @@ final class YamlReader {
         return value;
     }
 
-    private Sequence sequence(int line) throws IOException {
+    private Sequence sequence(int line) {
         List<YamlValue> items = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             items.add(value());
@@ -157,7 +163,7 @@ final class YamlReader {
         return new Sequence(items, line);
     }
 
-    private Mapping mapping(int line) throws IOException {
+    private Mapping mapping(int line) {
         Map<String, Entry> entries = new LinkedHashMap<>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String key = parser.currentName();

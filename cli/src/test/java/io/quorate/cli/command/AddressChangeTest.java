@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.tls.TestCertificates;
@@ -28,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Nodes that restart at other addresses with their data. */
 @Tag("integration")
@@ -192,9 +192,9 @@ class AddressChangeTest {
                         .findParents("address");
                 assertThat(peers).as(command).isNotEmpty().allSatisfy(peer -> {
                     String node =
-                            peer.path(peer.has("id") ? "id" : "peer").asText().split("\\.")[0];
+                            peer.path(peer.has("id") ? "id" : "peer").asString().split("\\.")[0];
                     assertThat(cluster.running()).containsKey(node);
-                    assertThat(peer.path("address").asText()).isEqualTo(cluster.address(node));
+                    assertThat(peer.path("address").asString()).isEqualTo(cluster.address(node));
                 });
             }
         });

@@ -2,7 +2,6 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.FailoverAdmin;
@@ -10,6 +9,7 @@ import io.quorate.failover.plan.FailoverAction.Kind;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverDecision.Outcome;
 import io.quorate.failover.plan.FailoverPolicy;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.node.QuorateNode;
@@ -83,7 +83,7 @@ class AutomaticFailoverTest {
         QuorateNode returned = nodes.start(planner).node();
         eventually(() -> assertThat(returned.dismissal().orElse("")).contains("automatic failover"));
         assertThat(returned.host()).isEmpty();
-        assertThat(new ObjectMapper()
+        assertThat(Json.MAPPER
                         .readTree(run("failover disable --json"))
                         .path("enabled")
                         .asBoolean(true))

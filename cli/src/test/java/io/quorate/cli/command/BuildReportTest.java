@@ -3,8 +3,6 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.server.QuorateServer;
 import io.quorate.statemachine.cluster.status.BuildInfo;
@@ -17,6 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The release and the commit appear wherever an operator looks for a version. */
 class BuildReportTest {
@@ -58,7 +58,7 @@ class BuildReportTest {
     }
 
     private static void assertNamesTheBuild(JsonNode answer) {
-        assertThat(answer.at("/nodes/0/release").asText()).isEqualTo(BUILD.release());
-        assertThat(answer.at("/nodes/0/commit").asText()).isEqualTo(BUILD.commit());
+        assertThat(answer.at("/nodes/0/release").asString()).isEqualTo(BUILD.release());
+        assertThat(answer.at("/nodes/0/commit").asString()).isEqualTo(BUILD.commit());
     }
 }

@@ -2,7 +2,6 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Commands that change and show the cluster, its shards and members: what they do, print, and end with. */
 @Tag("integration")
@@ -47,8 +47,8 @@ class ClusterCommandsTest {
 
     @Test
     void initMayBeRepeatedAndKeepsTheCluster() throws IOException {
-        String first = json(ExitCode.OK, "init").path("cluster").asText();
-        assertThat(json(ExitCode.OK, "init").path("cluster").asText()).isEqualTo(first);
+        String first = json(ExitCode.OK, "init").path("cluster").asString();
+        assertThat(json(ExitCode.OK, "init").path("cluster").asString()).isEqualTo(first);
     }
 
     @Test
@@ -78,10 +78,10 @@ class ClusterCommandsTest {
         assertThat(run("shards", "list").out())
                 .containsPattern("orders .* raft +on ")
                 .doesNotContain("odd");
-        assertThat(json(ExitCode.OK, "shards", "list").at("/shards/0/consensus").asText())
+        assertThat(json(ExitCode.OK, "shards", "list").at("/shards/0/consensus").asString())
                 .isEqualTo("raft");
         assertThat(run("status").out()).containsPattern("orders .* raft");
-        assertThat(json(ExitCode.OK, "status").at("/nodes/0/shards/0/consensus").asText())
+        assertThat(json(ExitCode.OK, "status").at("/nodes/0/shards/0/consensus").asString())
                 .isEqualTo("raft");
     }
 
@@ -133,7 +133,7 @@ class ClusterCommandsTest {
         json(ExitCode.OK, "topology", "apply", topology.toString(), "--yes");
         assertThat(run("peers", "list", "pair").out()).contains("WITNESS");
         assertThat(json(ExitCode.OK, "peers", "add", "pair", node, "--role", "witness")
-                        .findValuesAsText("role"))
+                        .findValuesAsString("role"))
                 .containsExactlyInAnyOrder("VOTER", "VOTER", "WITNESS");
         assertThat(run("status").out()).containsPattern("pair +witness");
         assertThat(run("topology", "show").out()).contains("witnesses: [n3]");
@@ -180,9 +180,9 @@ class ClusterCommandsTest {
                 .isZero();
         cluster.start(4);
         JsonNode added = json(ExitCode.OK, "peers", "add", "moving", cluster.address(4), "--observer");
-        assertThat(added.path("peers").findValuesAsText("role")).contains("OBSERVER");
+        assertThat(added.path("peers").findValuesAsString("role")).contains("OBSERVER");
         added = json(ExitCode.OK, "peers", "promote", "moving", "n4");
-        assertThat(added.path("peers").findValuesAsText("role")).hasSize(4).containsOnly("VOTER");
+        assertThat(added.path("peers").findValuesAsString("role")).hasSize(4).containsOnly("VOTER");
         assertThat(run("leader", "transfer", "moving", "n2").status()).isZero();
         JsonNode left = json(ExitCode.OK, "peers", "remove", "moving", "n1");
         assertThat(left.path("peers")).hasSize(3);
@@ -203,7 +203,7 @@ class ClusterCommandsTest {
         for (String node : List.of("n2", "n3")) {
             assertThat(json(ExitCode.OK, "leader", "transfer", "led", node)
                             .path("leader")
-                            .asText())
+                            .asString())
                     .isEqualTo(node);
             assertThat(run("leader", "show", "led").out()).startsWith(node + ".");
         }
@@ -222,9 +222,9 @@ class ClusterCommandsTest {
         assertThat(moves)
                 .hasSameSizeAs(wouldMove)
                 .allMatch(move -> move.path("moved").asBoolean());
-        String first = moves.get(0).path("shard").asText();
+        String first = moves.get(0).path("shard").asString();
         assertThat(run("leader", "show", first).out())
-                .startsWith(moves.get(0).path("to").asText() + ".");
+                .startsWith(moves.get(0).path("to").asString() + ".");
         assertThat(run("leader", "balance").out()).contains("spread evenly");
     }
 

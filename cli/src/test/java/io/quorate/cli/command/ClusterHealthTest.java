@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.fixture.RunningNode;
 import io.quorate.cli.process.FreePorts;
@@ -14,6 +13,7 @@ import io.quorate.failover.detector.Assessment;
 import io.quorate.failover.detector.Health;
 import io.quorate.failover.detector.HealthCause;
 import io.quorate.failover.detector.HealthEvent;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
@@ -102,10 +102,10 @@ class ClusterHealthTest {
                 .containsPattern("health: n3 is .*its disk fails"));
         CommandRun json = CommandRun.of("status", "--json", "--server", nodes.servers(3));
         assertThat(json.status()).isEqualTo(7);
-        assertThat(new ObjectMapper()
+        assertThat(Json.MAPPER
                         .readTree(json.out())
                         .at("/health/nodes/3/cause")
-                        .asText())
+                        .asString())
                 .isEqualTo("REFUSED");
 
         DurableFiles.deleteTree(directory.resolve("n4"));

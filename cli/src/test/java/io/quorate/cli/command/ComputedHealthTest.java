@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.node.NodeEvacuation;
@@ -32,12 +31,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Each kind of lost protection is a finding, and the finding's own actions lead back to health. */
 @Tag("integration")
 class ComputedHealthTest {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     @TempDir
     private Path directory;
 
@@ -65,8 +63,8 @@ class ComputedHealthTest {
     }
 
     private List<JsonNode> findings(String code) throws IOException {
-        return JSON.readTree(nodes.attempt("status --json").out()).path("findings").findParents("code").stream()
-                .filter(finding -> finding.path("code").asText().equals(code))
+        return Json.MAPPER.readTree(nodes.attempt("status --json").out()).path("findings").findParents("code").stream()
+                .filter(finding -> finding.path("code").asString().equals(code))
                 .toList();
     }
 
@@ -81,7 +79,7 @@ class ComputedHealthTest {
     private void follow(JsonNode finding) {
         JsonNode action = finding.path("actions").findParents("command").get(0);
         List<String> words = new ArrayList<>();
-        action.path("command").forEach(word -> words.add(word.asText()));
+        action.path("command").forEach(word -> words.add(word.asString()));
         nodes.run(String.join(" ", words) + (action.path("givesUpData").asBoolean() ? " --yes" : ""));
     }
 
@@ -289,7 +287,7 @@ class ComputedHealthTest {
                         () -> findings("stripes_degraded"),
                         found -> found.size() == 1 && found.get(0).has("node"))
                 .get(0);
-        assertThat(finding.path("node").asText()).isEqualTo("n2");
+        assertThat(finding.path("node").asString()).isEqualTo("n2");
         await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> follow(finding));
         nodes.eventually("status");
     }

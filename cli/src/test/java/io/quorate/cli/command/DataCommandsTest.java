@@ -2,7 +2,6 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import java.io.ByteArrayOutputStream;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Commands that write and read keys and entries: what they do, print, and end with. */
 @Tag("integration")
@@ -59,7 +59,7 @@ class DataCommandsTest {
         assertThat(run("kv", "get", "orders", "k1").out()).isEqualTo("v1" + System.lineSeparator());
         JsonNode entry = json(ExitCode.OK, "kv", "get", "orders", "k1");
         assertThat(entry.path("version").asLong()).isEqualTo(lsn);
-        assertThat(entry.path("versionString").textValue()).isEqualTo(Long.toString(lsn));
+        assertThat(entry.path("versionString").stringValue()).isEqualTo(Long.toString(lsn));
 
         assertThat(run("kv", "cas", "orders", "k1", "--expect", "v1", "--set", "v2")
                         .status())
@@ -68,7 +68,7 @@ class DataCommandsTest {
         assertFails(ExitCode.REFUSED, "the value of 'k1' is 'v2'", "kv cas orders k1 --expect-absent --remove");
         run("kv", "put", "orders", "k2", "zwei");
         JsonNode page = json(ExitCode.OK, "kv", "scan", "orders", "--prefix", "k");
-        assertThat(page.path("entries").findValuesAsText("value")).containsExactly("v2", "zwei");
+        assertThat(page.path("entries").findValuesAsString("value")).containsExactly("v2", "zwei");
         assertThat(json(ExitCode.OK, "kv", "scan", "orders", "--prefix", "k", "--limit", "1")
                         .path("more")
                         .asBoolean())
@@ -98,7 +98,7 @@ class DataCommandsTest {
                 assertThat(run.status()).as(run.toString()).isEqualTo(ExitCode.PARTLY.status());
                 assertThat(LocalCluster.ONE_OBJECT.readTree(run.out()).path("missing"))
                         .singleElement()
-                        .satisfies(voter -> assertThat(voter.asText()).startsWith("n3."));
+                        .satisfies(voter -> assertThat(voter.asString()).startsWith("n3."));
             }
         } finally {
             cluster.start(3);
@@ -112,7 +112,7 @@ class DataCommandsTest {
         for (String concern : List.of("majority", "all", "quorum=2")) {
             JsonNode put = json(ExitCode.OK, "kv", "put", "orders", "chosen", "v", "--concern", concern);
             assertThat(put.path("missing")).isEmpty();
-            lsn = put.path("lsn").asText();
+            lsn = put.path("lsn").asString();
         }
         assertThat(run("kv", "put", "orders", "chosen", "v", "--concern", "one").status())
                 .isZero();
@@ -144,7 +144,7 @@ class DataCommandsTest {
         from = Long.toString(appended.path("lastLsn").asLong() - 1);
         assertThat(tail("events", "--framed", "--from", from)).isEqualTo(frames);
         JsonNode object = json(ExitCode.OK, "log", "tail", "events", "--from", from);
-        assertThat(object.path("entries").path(0).path("entryBase64").asText()).isEqualTo("/wAK");
+        assertThat(object.path("entries").path(0).path("entryBase64").asString()).isEqualTo("/wAK");
         assertThat(object.path("next").asLong())
                 .isEqualTo(appended.path("lastLsn").asLong() + 1);
     }

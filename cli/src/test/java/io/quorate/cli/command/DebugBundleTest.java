@@ -3,13 +3,12 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.TrialJvm;
 import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.client.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,13 +24,13 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Follows the JSON log of three real nodes through an outage, and searches their bundle for planted secrets. */
 @Tag("integration")
 class DebugBundleTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String PLANTED = "planted";
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
     private Path directory;
@@ -93,7 +92,7 @@ class DebugBundleTest {
         for (String line :
                 output.substring(0, output.lastIndexOf('\n') + 1).lines().toList()) {
             if (!line.startsWith("node n" + node + " runs at")) { // This line is on standard output.
-                events.add(JSON.readTree(line));
+                events.add(Json.MAPPER.readTree(line));
             }
         }
         return events;
@@ -105,7 +104,7 @@ class DebugBundleTest {
     }
 
     private static List<String> field(List<JsonNode> events, String name) {
-        return events.stream().map(event -> event.path(name).asText()).toList();
+        return events.stream().map(event -> event.path(name).asString()).toList();
     }
 
     private void awaitHealth() {
@@ -139,7 +138,7 @@ class DebugBundleTest {
         List<JsonNode> outage = eventsSince(before);
         assertThat(outage)
                 .noneMatch(event ->
-                        event.has("stack") || event.path("logger").asText().contains(".grpc."));
+                        event.has("stack") || event.path("logger").asString().contains(".grpc."));
         assertThat(field(outage, "message"))
                 .noneMatch(text -> text.contains("health of n3: FAILED") || text.contains("member n3"));
         // A node that starts on a busy machine may miss further pings.
@@ -155,7 +154,7 @@ class DebugBundleTest {
         return events.stream()
                 .filter(event -> !event.has("shard"))
                 .filter(event -> Stream.of("n3", nodes.address(3))
-                        .anyMatch(event.path("message").asText()::contains))
+                        .anyMatch(event.path("message").asString()::contains))
                 .toList();
     }
 
@@ -182,8 +181,8 @@ class DebugBundleTest {
         await().atMost(TIMEOUT).until(() -> field(events(1), "level").contains("debug"));
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(events(1))
-                        .filteredOn(event -> event.path("logger").asText().startsWith("org.apache.ratis"))
-                        .anyMatch(event -> event.path("shard").asText().matches("meta|on-raft")));
+                        .filteredOn(event -> event.path("logger").asString().startsWith("org.apache.ratis"))
+                        .anyMatch(event -> event.path("shard").asString().matches("meta|on-raft")));
         Path file = directory.resolve("bundle.zip");
         assertThat(as("writer", "debug bundle --save " + file).err()).contains("needs the role operator");
         assertThat(file).doesNotExist();

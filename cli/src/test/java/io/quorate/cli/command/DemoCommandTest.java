@@ -3,7 +3,6 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.node.ConfigFile;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.ParseResult;
+import tools.jackson.databind.JsonNode;
 
 /** The demonstration itself, with its real processes and a small input. A busy machine may take longer than a minute. */
 class DemoCommandTest {
@@ -83,12 +83,12 @@ class DemoCommandTest {
         assertThat(killed.path("acknowledged").asInt())
                 .isPositive()
                 .isLessThan(report.path("sent").asInt());
-        List<String> voters = report.path("voters").findValuesAsText("node");
+        List<String> voters = report.path("voters").findValuesAsString("node");
         assertThat(voters)
                 .hasSize(3)
                 .contains("n4")
-                .doesNotContain(killed.path("node").asText());
-        assertThat(report.path("metadataVoters")).extracting(JsonNode::asText).hasSameElementsAs(voters);
+                .doesNotContain(killed.path("node").asString());
+        assertThat(report.path("metadataVoters")).extracting(JsonNode::asString).hasSameElementsAs(voters);
         assertThat(report.path("voters").findValues("found")).containsOnly(report.path("sent"));
         assertThat(children()).isSubsetOf(before);
     }
@@ -117,7 +117,7 @@ class DemoCommandTest {
                 .isPositive();
         assertThat(report.path("equal").asBoolean()).isTrue();
 
-        String killed = report.path("killed").path("node").asText();
+        String killed = report.path("killed").path("node").asString();
         assertThat(killed).isIn("n1", "n2", "n3");
         assertThat(report.path("killed").path("exitStatus").asInt())
                 .as("128 and SIGKILL")
@@ -125,13 +125,13 @@ class DemoCommandTest {
         assertThat(report.path("killed").path("acknowledged").asInt())
                 .as("when its process had ended: the second quarter had begun, and the feed of it had not ended")
                 .isBetween(6_250, 9_999);
-        assertThat(report.path("added").asText()).isEqualTo("n4");
+        assertThat(report.path("added").asString()).isEqualTo("n4");
         List<String> voters = new ArrayList<>();
         Set<String> digests = new HashSet<>();
         Set<Long> positions = new HashSet<>();
         for (JsonNode voter : report.path("voters")) {
-            voters.add(voter.path("node").asText());
-            digests.add(voter.path("digest").asText());
+            voters.add(voter.path("node").asString());
+            digests.add(voter.path("digest").asString());
             positions.add(voter.path("lsn").asLong());
             assertThat(voter.path("entries").asInt()).isEqualTo(20_000);
             assertThat(voter.path("found").asInt()).isEqualTo(20_000);
@@ -139,7 +139,7 @@ class DemoCommandTest {
         assertThat(voters)
                 .hasSize(3)
                 .contains("n4", killed)
-                .doesNotContain(report.path("removed").asText());
+                .doesNotContain(report.path("removed").asString());
         assertThat(digests).hasSize(1).allMatch(digest -> digest.matches("[0-9a-f]{64}"));
         assertThat(positions).hasSize(1).allMatch(lsn -> lsn >= 20_000);
         assertThat(place).doesNotExist();
@@ -228,7 +228,7 @@ class DemoCommandTest {
                         .readTree(run.out())
                         .path("error")
                         .path("message")
-                        .asText())
+                        .asString())
                 .contains("not done within 2s", "starting three nodes", "0 of 10 entries", "--timeout");
         assertThat(place).doesNotExist();
         assertThat(children()).isSubsetOf(before);

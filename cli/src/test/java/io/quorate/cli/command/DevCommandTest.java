@@ -2,12 +2,12 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.local.DevCluster;
 import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.process.JavaProcessSpec;
+import io.quorate.statemachine.client.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.DatagramSocket;
@@ -85,7 +85,7 @@ class DevCommandTest {
                         "--http-port",
                         "" + (port + 3))));
         try {
-            var cluster = new ObjectMapper().readValue(dev.awaitLine("\"page\"", TIMEOUT), DevCluster.Started.class);
+            var cluster = Json.MAPPER.readValue(dev.awaitLine("\"page\"", TIMEOUT), DevCluster.Started.class);
             for (int node = 0; node < 3; node++) {
                 assertThat(cluster.nodes().get(node).address()).isEqualTo("127.0.0.1:" + (port + node));
                 assertThat(cluster.nodes().get(node).http()).isEqualTo("http://127.0.0.1:" + (port + 3 + node));

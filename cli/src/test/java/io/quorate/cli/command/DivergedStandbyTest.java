@@ -4,7 +4,6 @@ import static io.quorate.cli.command.TwoClusters.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.store.hosted.ManagedShard;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Primaries that were restored from a backup of their disk and took writes, and whose standbys were then promoted. Each test has its own

@@ -3,10 +3,9 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.EvacuationState;
 import io.quorate.statemachine.node.EvacuationSteps;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Moves shards of all engines and a striped file off a dead node and a live one, with interruptions. */
 @Tag("integration")
@@ -135,9 +135,9 @@ class EvacuationCommandTest {
         interruptAt(
                 "takes the place of n3 in shard meta", "n3", evacuation -> evacuation.replaceWith(nodes.address(4)));
 
-        JsonNode report = new ObjectMapper().readTree(ok(replace + " --json"));
+        JsonNode report = Json.MAPPER.readTree(ok(replace + " --json"));
 
-        assertThat(report.path("moves").findValuesAsText("shard")).containsExactly("meta", "gossip", "paxos", "raft");
+        assertThat(report.path("moves").findValuesAsString("shard")).containsExactly("meta", "gossip", "paxos", "raft");
         assertThat(report.path("removed").asBoolean()).isTrue();
         ok("raid status raft");
         assertThat(ok(replace)).isEqualToIgnoringNewLines("node n3 is removed from the cluster");

@@ -4,12 +4,11 @@ import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.client.authority.ClusterFacts;
 import io.quorate.statemachine.client.authority.ShardFact;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.shard.lifecycle.NodeAuthority;
 import io.quorate.topology.Generation;
@@ -29,11 +28,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The command, the HTTP API and the metrics show the same findings. */
 @Tag("integration")
 class FindingsTest {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern COUNTED = Pattern.compile("quorate_findings\\{code=\"(\\w+)\".* [1-9]");
     private final String http = "127.0.0.1:" + FreePorts.pick(1).get(0);
     private final HttpClient client = HttpClient.newHttpClient();
@@ -74,20 +73,20 @@ class FindingsTest {
     private void awaitFindings(LocalCluster nodes, int exit, String... codes) {
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
             CommandRun status = CommandRun.of("status", "--json", "--server", nodes.address(1));
-            JsonNode findings = JSON.readTree(status.out()).get("findings");
-            assertThat(findings.findValuesAsText("code")).as("%s", findings).containsExactly(codes);
+            JsonNode findings = Json.MAPPER.readTree(status.out()).get("findings");
+            assertThat(findings.findValuesAsString("code")).as("%s", findings).containsExactly(codes);
             assertThat(status.status()).isEqualTo(exit);
             assertThat(withoutServers(
-                            JSON.readTree(get("/api/v1/replication/health")).get("findings")))
+                            Json.MAPPER.readTree(get("/api/v1/replication/health")).get("findings")))
                     .isEqualTo(withoutServers(findings));
             assertThat(COUNTED.matcher(get("/metrics")).results().map(match -> match.group(1)))
                     .containsExactly(codes);
             String text = CommandRun.of("status", "--server", nodes.address(1)).out();
             for (String field : List.of("code", "severity", "message", "text", "commandLine", "placeholders")) {
-                findings.findValuesAsText(field)
+                findings.findValuesAsString(field)
                         .forEach(value -> assertThat(text).contains(value));
             }
-            assertThat(findings.findValuesAsText("commandLine"))
+            assertThat(findings.findValuesAsString("commandLine"))
                     .allMatch(line -> line.endsWith(" --server " + nodes.address(1)));
         });
     }

@@ -5,7 +5,6 @@ import static io.quorate.cli.command.TwoClusters.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.cluster.ship.HttpShipping;
@@ -36,6 +35,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A standby that is reached over HTTP, by whoever has its key. */
 @Tag("integration")

@@ -3,7 +3,6 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Listing;
@@ -16,6 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import tools.jackson.databind.JsonNode;
 
 class ListingTest {
     private static final CommandFailure NO_LEADER = new CommandFailure(ExitCode.UNAVAILABLE, "no leader");
@@ -58,7 +58,7 @@ class ListingTest {
         assertThat(listing(true, "a").fail(NO_LEADER)).isEqualTo(ExitCode.UNAVAILABLE);
         JsonNode object = LocalCluster.ONE_OBJECT.readTree(out.toString());
         assertThat(object.path("rows")).hasSize(1);
-        assertThat(object.path("error").path("message").asText()).isEqualTo("no leader");
+        assertThat(object.path("error").path("message").asString()).isEqualTo("no leader");
     }
 
     @Test

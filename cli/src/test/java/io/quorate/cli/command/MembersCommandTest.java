@@ -4,15 +4,15 @@ import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.client.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @Tag("integration")
 class MembersCommandTest {
@@ -41,9 +41,9 @@ class MembersCommandTest {
 
             nodes.start(1);
             awaitLines(nodes.address(3), "n1\\S+ +\\S+ +alive");
-            JsonNode json = new ObjectMapper()
+            JsonNode json = Json.MAPPER
                     .readTree(run("members --json --server " + nodes.address(3)).out());
-            assertThat(json.at("/members/0/address").asText()).isEqualTo(nodes.address(1));
+            assertThat(json.at("/members/0/address").asString()).isEqualTo(nodes.address(1));
             assertThat(json.at("/members/0/incarnationNumber").asLong()).isPositive();
             assertThat(json.at("/counters/received").asLong()).isPositive();
         }

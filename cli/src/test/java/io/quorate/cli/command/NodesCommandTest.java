@@ -2,7 +2,6 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** What an operator does about a node that is dead, and hears when there is nothing to do. */
 @Tag("integration")
@@ -40,7 +40,7 @@ class NodesCommandTest {
         for (JsonNode node : LocalCluster.ONE_OBJECT
                 .readTree(run(ExitCode.OK, "nodes list --json").out())
                 .path("nodes")) {
-            if (node.path("node").asText().equals(name)) {
+            if (node.path("node").asString().equals(name)) {
                 return node;
             }
         }
@@ -52,12 +52,12 @@ class NodesCommandTest {
         nodes.start(4);
         run(ExitCode.OK, "peers add orders " + nodes.address(4));
         assertThat(node("n4").path("answers").asBoolean()).isTrue();
-        assertThat(node("n1").path("shards")).extracting(JsonNode::asText).contains("meta", "orders");
+        assertThat(node("n1").path("shards")).extracting(JsonNode::asString).contains("meta", "orders");
         nodes.stop(4);
 
         assertThat(run(ExitCode.OK, "nodes list").out())
                 .contains("n1 ", "member of meta, orders", "does not answer; member of orders");
-        assertThat(node("n4").path("problem").asText()).contains(nodes.address(4));
+        assertThat(node("n4").path("problem").asString()).contains(nodes.address(4));
         assertThat(nodes.attempt("status").status()).isNotZero();
         assertThat(run(ExitCode.REFUSED, "nodes remove n4 --yes").err())
                 .contains("'quorate peers remove orders n4'", "[STILL_MEMBER]");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.fixture.Tickets;
 import io.quorate.cli.local.NodeProcesses;
@@ -37,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A real Prometheus scrapes a cluster over mutual TLS. Nodes n1 and n2 run in this JVM at the lean level. Node n3 is a process at the
@@ -236,7 +236,7 @@ class PrometheusScrapeTest {
                         .containsExactlyInAnyOrder(
                                 "Shard raft-pair has no leader, and takes no writes.",
                                 "Shard paxos-pair has no leader, and takes no writes."));
-        assertThat(prometheus.get("rules").findValuesAsText("health"))
+        assertThat(prometheus.get("rules").findValuesAsString("health"))
                 .hasSameSizeAs(MonitoringFiles.ruleQueries())
                 .containsOnly("ok");
     }
@@ -244,8 +244,8 @@ class PrometheusScrapeTest {
     private static List<String> firingSummaries() throws IOException, InterruptedException {
         List<String> summaries = new ArrayList<>();
         for (JsonNode alert : prometheus.get("alerts").path("alerts")) {
-            if (alert.path("state").asText().equals("firing")) {
-                summaries.add(alert.at("/annotations/summary").asText());
+            if (alert.path("state").asString().equals("firing")) {
+                summaries.add(alert.at("/annotations/summary").asString());
             }
         }
         return summaries;

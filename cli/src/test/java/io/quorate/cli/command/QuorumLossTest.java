@@ -2,7 +2,6 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** An operator whose cluster has lost a node must not be able to make it stand still by removing another. */
 @Tag("integration")
@@ -52,7 +52,7 @@ class QuorumLossTest {
         Set<String> members = new TreeSet<>();
         for (JsonNode peer :
                 cluster.json(ExitCode.OK, "peers", "list", "orders").path("peers")) {
-            members.add(peer.path("id").asText() + " " + peer.path("role").asText());
+            members.add(peer.path("id").asString() + " " + peer.path("role").asString());
         }
         return members;
     }
@@ -60,7 +60,7 @@ class QuorumLossTest {
     private static String leader(LocalCluster cluster) throws IOException {
         return cluster.json(ExitCode.OK, "leader", "show", "orders")
                 .path("leader")
-                .asText()
+                .asString()
                 .split("\\.")[0];
     }
 }

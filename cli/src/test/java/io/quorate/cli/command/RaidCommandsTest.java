@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Striped files by commands, on nodes with real sockets and files. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -97,7 +97,7 @@ class RaidCommandsTest {
         assertThat(factor).isBetween(1.5, 1.51);
         assertThat(status.path("unwantedBytes").asLong()).isZero();
         assertThat(status.path("nodes")).hasSize(3);
-        assertThat(json(ExitCode.OK, "locate orders a/b").path("seats").findValuesAsText("condition"))
+        assertThat(json(ExitCode.OK, "locate orders a/b").path("seats").findValuesAsString("condition"))
                 .containsExactly("held", "held", "held");
     }
 
@@ -160,13 +160,13 @@ class RaidCommandsTest {
         assertReadable();
         JsonNode status = json(ExitCode.PARTLY, "status orders");
         assertThat(status.path("files").path(0).path("silent").asInt()).isEqualTo(1);
-        assertThat(status.path("silent").path("n3").asText()).isNotEmpty();
+        assertThat(status.path("silent").path("n3").asString()).isNotEmpty();
         assertThat(json(ExitCode.PARTLY, "rebuild orders").path("left").toString())
                 .contains("node n3 holds chunks of 1 file", "--without n3");
         assertThat(json(ExitCode.PARTLY, "rebuild orders --without n3")
                         .path("left")
                         .path(0)
-                        .asText())
+                        .asString())
                 .contains("no node is left for the chunks that n3 has lost; raid5:2+1 needs 3 nodes");
         cluster.start(4);
         assertThat(cluster.command("nodes", "add", cluster.address(4)).out()).startsWith("node n4 at ");
@@ -175,7 +175,7 @@ class RaidCommandsTest {
         assertThat(cluster.run("raid rebuild orders"))
                 .as("n3 holds nothing now")
                 .contains("nothing is lost");
-        assertThat(json(ExitCode.OK, "locate orders a/b").path("seats").findValuesAsText("node"))
+        assertThat(json(ExitCode.OK, "locate orders a/b").path("seats").findValuesAsString("node"))
                 .containsExactlyInAnyOrder("n1", "n2", "n4");
         assertReadable();
         cluster.start(3);
@@ -203,7 +203,7 @@ class RaidCommandsTest {
         assertReadable();
         JsonNode scrubbed = json(ExitCode.OK, "scrub orders");
         assertThat(scrubbed.path("repaired").asInt()).isEqualTo(1);
-        assertThat(scrubbed.path("findings").path(0).asText()).contains("does not match its checksum");
+        assertThat(scrubbed.path("findings").path(0).asString()).contains("does not match its checksum");
         assertThat(json(ExitCode.OK, "scrub orders").path("findings")).isEmpty();
     }
 
@@ -216,7 +216,7 @@ class RaidCommandsTest {
                         .path("files")
                         .path(0)
                         .path("redundancy")
-                        .asText())
+                        .asString())
                 .isEqualTo("raid1:2");
         Files.writeString(input, "something else");
         json(ExitCode.OK, "put orders a/b " + input + " --redundancy raid10:2x2 --replace");
@@ -372,11 +372,11 @@ class RaidCommandsTest {
         json(ExitCode.OK, "put orders c " + input + " --redundancy raid5:2+1");
         cluster.run("nodes chunks n4 none");
         assertThat(cluster.run("nodes list")).contains("chunks: spare; member of", "chunks: none; member of");
-        assertThat(cluster.json(ExitCode.OK, "nodes", "list").findValuesAsText("chunks"))
+        assertThat(cluster.json(ExitCode.OK, "nodes", "list").findValuesAsString("chunks"))
                 .containsExactly("spare", "normal", "normal", "none");
         cluster.stop(4); // and is not waited for
         json(ExitCode.OK, "rebuild orders"); // the leader may have been first
-        assertThat(json(ExitCode.OK, "locate orders c").path("seats").findValuesAsText("node"))
+        assertThat(json(ExitCode.OK, "locate orders c").path("seats").findValuesAsString("node"))
                 .containsExactlyInAnyOrder("n1", "n2", "n3");
         cluster.start(4);
         cluster.run("nodes chunks n4 normal");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.ClientConfig;
@@ -37,6 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Old log that a slot holds back moves to stripes, and is read there as before. */
 @Tag("integration")
@@ -158,7 +158,7 @@ class RaidTierTest {
                             .path("files")
                             .path(0)
                             .path("name")
-                            .asText(),
+                            .asString(),
                     "--yes");
             try (ClusterObjects objects = admin.objects(EVENTS)) {
                 assertConversionCanBeGivenUp(objects.store());

@@ -3,10 +3,9 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @Tag("integration")
 class RecoverCommandTest {
@@ -65,7 +65,7 @@ class RecoverCommandTest {
         cluster.assertFails(ExitCode.NOT_FOUND, "know no node n9", "recover", "--lost", "n2,n3,n9", "--yes");
         cluster.assertFails(ExitCode.USAGE, "repeat with --yes", "recover", "--lost", "n2,n3");
         assertThat(cluster.json(ExitCode.OK, "recover", "--lost", "n2,n3", "--dry-run")
-                        .findValuesAsText("treatment"))
+                        .findValuesAsString("treatment"))
                 .containsExactly("REBUILD", "REBUILD", "REBUILD");
         assertThat(directory.resolve("n1/shards/RECOVERY")).doesNotExist();
         Awaitility.await()
@@ -100,8 +100,8 @@ class RecoverCommandTest {
         ok("kv put orders late kept-too");
         cluster.stop(4);
         JsonNode result = cluster.json(ExitCode.OK, "recover", "--lost", "n4", "--yes");
-        assertThat(result.findValuesAsText("treatment")).containsExactly("NONE", "NONE", "NONE", "REBUILD");
-        assertThat(result.findValuesAsText("generation")).endsWith("2000001");
+        assertThat(result.findValuesAsString("treatment")).containsExactly("NONE", "NONE", "NONE", "REBUILD");
+        assertThat(result.findValuesAsString("generation")).endsWith("2000001");
         assertThat(ok("kv scan orders").out()).contains("early", "kept-too");
         ManagedShard orders = cluster.replicas("orders").get(0);
         assertThat(orders.shipping().standing().history().life())
@@ -112,7 +112,7 @@ class RecoverCommandTest {
                 .anyMatch(group -> Files.isDirectory(directory.resolve("n1/chunks/" + group)));
         ok("slots drop orders archive --yes");
         List<String> ofTheLostNode =
-                new ObjectMapper().readTree(ok("salvage list --json").out()).findValuesAsText("id");
+                Json.MAPPER.readTree(ok("salvage list --json").out()).findValuesAsString("id");
         assertThat(ofTheLostNode).isNotEmpty().allMatch(id -> id.contains("-n2-"));
         ofTheLostNode.forEach(id -> ok("salvage discard " + id + " --yes"));
         assertThat(cluster.attempt("status").out())
@@ -122,7 +122,7 @@ class RecoverCommandTest {
                 .atMost(LocalCluster.TIMEOUT)
                 .untilAsserted(() -> assertThat(cluster.json(ExitCode.PARTLY, "status")
                                 .path("findings")
-                                .findValuesAsText("code"))
+                                .findValuesAsString("code"))
                         .as("the file has one of its three copies")
                         .containsExactly("stripes_degraded"));
     }

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.fixture.NodeStarter;
 import io.quorate.failover.backup.BackupListener;
@@ -17,6 +14,7 @@ import io.quorate.failover.backup.Backups;
 import io.quorate.failover.backup.RestoreOptions;
 import io.quorate.server.QuorateServer;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.route.Router;
@@ -48,6 +46,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Backups of a bank on embedded nodes, with a shard on Raft and one on Paxos, while transfers go both ways. */
 @Tag("integration")
@@ -297,7 +297,7 @@ class RouteBackupTest {
 
     private static ObjectNode read(Path manifest) throws IOException {
         String text = Files.readString(manifest);
-        return (ObjectNode) new ObjectMapper().readTree(text.substring(text.indexOf('\n')));
+        return (ObjectNode) Json.MAPPER.readTree(text.substring(text.indexOf('\n')));
     }
 
     private static void write(Path manifest, ObjectNode json) throws IOException {

@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.operations.salvage.ClusterSalvage;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Writes that only fenced replicas have are kept, reported and readable. */
 @Tag("integration")
@@ -189,7 +189,7 @@ class SalvageTest {
 
     private void store(String key, String document) throws IOException {
         new MetadataShard(nodes.replica("n1", "meta").orElseThrow())
-                .replace(key, Optional.empty(), Optional.of(new ObjectMapper().readValue(document, ObjectNode.class)));
+                .replace(key, Optional.empty(), Optional.of(Json.MAPPER.readValue(document, ObjectNode.class)));
     }
 
     private void start(int node) throws IOException {
@@ -197,9 +197,9 @@ class SalvageTest {
     }
 
     private List<String> ids(String source) throws IOException {
-        return new ObjectMapper()
+        return Json.MAPPER
                 .readTree(nodes.run("salvage list --json" + source))
-                .findValuesAsText("id");
+                .findValuesAsString("id");
     }
 
     private String read(String id, String source) throws IOException {

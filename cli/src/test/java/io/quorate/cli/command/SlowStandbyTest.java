@@ -4,7 +4,6 @@ import static io.quorate.cli.command.TwoClusters.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.cluster.ship.HttpShipping;
@@ -16,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** An entry that takes longer to arrive than every fixed timeout on its way, and than the standby waits before it promotes itself. */
 @Tag("integration")
@@ -53,7 +53,7 @@ class SlowStandbyTest {
             two.atA("standby attach orders http://" + http.address());
             two.atA("standby attach orders " + grpc.address() + " --as second --name second");
             two.awaitSentBy(two.a);
-            List<String> failures = standbys(two).findValuesAsText("failures");
+            List<String> failures = standbys(two).findValuesAsString("failures");
 
             String post = "POST " + HttpShipping.PATH + " HTTP/1.1\r\nHost: x\r\n";
             try (Socket inHeaders = stalled(port, post);
@@ -62,9 +62,9 @@ class SlowStandbyTest {
                 String digest = two.a.digest("orders");
                 await().atMost(PATIENCE)
                         .until(() -> digest.equals(two.b.digest("orders")) && digest.equals(two.b.digest("second"))
-                                || !standbys(two).findValuesAsText("failures").equals(failures));
+                                || !standbys(two).findValuesAsString("failures").equals(failures));
 
-                assertThat(standbys(two).findValuesAsText("failures"))
+                assertThat(standbys(two).findValuesAsString("failures"))
                         .as("%s", standbys(two))
                         .isEqualTo(failures);
                 assertThat(inHeaders.getInputStream().readAllBytes()).isEmpty();

@@ -2,9 +2,9 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.client.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,10 +37,10 @@ class VerifyCommandTest {
             nodes.stop("n3");
             CommandRun partial = nodes.attempt("verify s --json");
             assertThat(partial.status()).isEqualTo(ExitCode.PARTLY.status());
-            assertThat(new ObjectMapper()
+            assertThat(Json.MAPPER
                             .readTree(partial.out())
                             .at("/shards/0/replicas")
-                            .findValuesAsText("result"))
+                            .findValuesAsString("result"))
                     .containsExactly("EQUAL", "EQUAL", "NOT_COMPARED");
         }
     }

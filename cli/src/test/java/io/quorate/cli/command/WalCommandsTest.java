@@ -2,8 +2,7 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardId;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 class WalCommandsTest {
     private static final LogIdentity IDENTITY =
@@ -81,8 +81,8 @@ class WalCommandsTest {
         CommandRun verified = wal("verify");
         assertThat(verified.status()).isZero();
         assertThat(verified.out()).contains("200 entries", "all intact");
-        JsonNode shown = new ObjectMapper().readTree(wal("inspect", "--json").out());
-        assertThat(shown.path("shard").asText()).isEqualTo("orders");
+        JsonNode shown = Json.MAPPER.readTree(wal("inspect", "--json").out());
+        assertThat(shown.path("shard").asString()).isEqualTo("orders");
         assertThat(shown.path("segments")).hasSize(segments().size());
         assertThat(shown.path("segments").path(0).path("sealed").asBoolean()).isTrue();
         assertThat(wal("dump", "--from", "120", "--count", "2").out().lines())

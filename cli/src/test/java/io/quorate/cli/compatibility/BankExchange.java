@@ -3,13 +3,13 @@ package io.quorate.cli.compatibility;
 import static io.quorate.cli.compatibility.Recorder.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.spi.ToolProvider;
+import tools.jackson.databind.JsonNode;
 
 /** The steps of {@link ReleaseUpgradeTest} that need messages. They run the release's {@code examples/bank} on a Raft and a Paxos shard. */
 final class BankExchange {

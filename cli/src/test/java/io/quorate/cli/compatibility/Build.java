@@ -2,12 +2,12 @@ package io.quorate.cli.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.lang.reflect.Method;
 import java.net.MalformedURLException;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.channels.FileChannel;
@@ -19,7 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.JsonNode;
 
 /** A build of Quorate. Its nodes and clients run in processes of their own, and its commands in this JVM. */
 record Build(String name, String classPath) {
@@ -51,7 +55,16 @@ record Build(String name, String classPath) {
                         "There is no build of %s; -D%s=DIRECTORY names one.%n%s", commit, PROPERTY, built.err())
                 .isZero();
         Path testClasses = Path.of("target", "test-classes").toAbsolutePath();
-        return new Build("release", built.out().strip() + File.pathSeparator + testClasses);
+        return new Build(
+                "release", String.join(File.pathSeparator, built.out().strip(), testClasses.toString(), jackson()));
+    }
+
+    /** Returns the jars with which the test classes read answers. Releases before 0.10 lack them. */
+    private static String jackson() {
+        return Stream.of(JsonParser.class, JsonNode.class)
+                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                .map(jar -> Path.of(URI.create(jar.toString())).toString())
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     /** Returns the source tree of a release, whose class path begins with its jar in {@code bench/target}. */

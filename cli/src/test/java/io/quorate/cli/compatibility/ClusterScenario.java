@@ -8,7 +8,6 @@ import static io.quorate.cli.command.support.ExitCode.REFUSED;
 import static io.quorate.cli.command.support.ExitCode.UNAVAILABLE;
 import static io.quorate.cli.command.support.ExitCode.USAGE;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.client.QuorateClient;
@@ -31,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Takes the snapshot of answers: runs the commands against one cluster in this JVM, and reads its HTTP pages. Steps may be added. A

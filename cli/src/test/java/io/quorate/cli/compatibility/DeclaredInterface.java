@@ -136,7 +136,7 @@ final class DeclaredInterface {
         String error = CommandReply.of(command + " @/probe.yaml", directory)
                 .json()
                 .at("/error/message")
-                .asText();
+                .asString();
         Matcher section = KNOWN_KEYS.matcher(error);
         if (!section.find()) {
             throw new AssertionError("the error for an unknown key no longer matches " + KNOWN_KEYS + ": " + error);

@@ -12,6 +12,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,8 +20,6 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs programs on the class paths that Maven gives to users whose projects change Quorate's libraries or merge its jars. */
 @Tag("release")
@@ -47,12 +46,24 @@ class ForeignClassPathsTest {
         services = UserProgram.compile("services", Build.current().classPath(), directory);
     }
 
-    @ParameterizedTest
-    @CsvSource({"<foreign.boot.oldest.version>, 12.0.", "<foreign.boot.version>, 12.1."})
-    void everythingWorksUnderTheBomOfSpringBoot(String property, String jetty) throws Exception {
-        String classPath = project.classPath("boot", UserProject.inParentPom(property));
-        assertThat(classPath).contains("jetty-server-" + jetty);
+    @Test
+    void everythingWorksUnderTheBomOfSpringBoot() throws Exception {
+        String classPath = project.classPath("boot", UserProject.inParentPom("<foreign.boot.version>"));
+        assertThat(classPath).contains("jetty-server-12.1.");
         assertThat(services.run(RESOURCES + File.pathSeparator + classPath)).isEqualTo(ALL_SERVICES_WORK);
+    }
+
+    @Test
+    void underTheOldestSpringBootEverythingWorksWithTheAnnotationsThatTheRefusalNames() throws Exception {
+        String boot = UserProject.inParentPom("<foreign.boot.oldest.version>");
+        String annotations = UserProject.inParentPom("<foreign.annotations.version>");
+        String unchanged = project.classPath("boot", boot);
+        String raised = project.classPath(Map.of("boot", boot, "annotations", annotations));
+
+        assertThatThrownBy(() -> services.run(RESOURCES + File.pathSeparator + unchanged))
+                .hasMessageContainingAll("jackson-annotations 2.19", "needs " + annotations);
+        assertThat(raised).contains("jetty-server-12.0.");
+        assertThat(services.run(RESOURCES + File.pathSeparator + raised)).isEqualTo(ALL_SERVICES_WORK);
     }
 
     @Test

@@ -2,12 +2,12 @@ package io.quorate.cli.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** Calls the routes of the HTTP API on the cluster of a scenario, and adds their answers to its snapshot. */
 final class HttpScenario {
@@ -104,8 +104,8 @@ final class HttpScenario {
         Recorder.eventually().untilAsserted(() -> {
             JsonNode topology =
                     CommandReply.parse(send("GET /replication/topology", "").body());
-            assertThat(topology.at("/health/state").asText()).as("%s", topology).isEqualTo("healthy");
-            assertThat(topology.path("shards").findValuesAsText("health")).containsOnly("healthy");
+            assertThat(topology.at("/health/state").asString()).as("%s", topology).isEqualTo("healthy");
+            assertThat(topology.path("shards").findValuesAsString("health")).containsOnly("healthy");
             assertThat(topology.path("history")).isNotEmpty();
             assertThat(topology.path("standbys").findValues("lagMillis")).isNotEmpty();
             snapshot.addJson("GET /api/v1/replication/topology", topology);

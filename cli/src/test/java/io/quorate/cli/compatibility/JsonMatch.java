@@ -1,8 +1,8 @@
 package io.quorate.cli.compatibility;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Compares an answer with a recorded one. Objects may have gained fields; everything else must be equal, including the length and the
@@ -27,9 +27,8 @@ public final class JsonMatch {
                 differences.add(path + " is " + actual + ", expected " + recorded);
             }
         } else if (recorded.isObject() && actual.isObject()) {
-            recorded.fieldNames()
-                    .forEachRemaining(
-                            name -> compare(path + "/" + name, recorded.path(name), actual.path(name), differences));
+            recorded.propertyNames()
+                    .forEach(name -> compare(path + "/" + name, recorded.path(name), actual.path(name), differences));
         } else if (recorded.isArray() && actual.isArray()) {
             if (recorded.size() != actual.size()) {
                 differences.add(path + " has " + actual.size() + " elements, expected " + recorded.size());

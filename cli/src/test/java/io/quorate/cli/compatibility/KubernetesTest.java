@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.quorate.cli.node.ConfigFile;
 import io.quorate.cli.node.DaemonConfig;
 import io.quorate.cli.process.FreePorts;
@@ -32,6 +29,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Installs the chart on a real API server and controller manager. No pod runs: the test reports their states, as a kubelet would. */
 @Tag("release")
@@ -147,7 +147,7 @@ class KubernetesTest {
             {roles: {certificates: {node: [db], writer: [shop]}}}  | {node: [db], writer: [shop]}
             """)
     void rolesReplaceTheDefaultOnes(String values, String certificates) throws Exception {
-        String access = render(values).get("ConfigMap").at("/data/access.yaml").asText();
+        String access = render(values).get("ConfigMap").at("/data/access.yaml").asString();
         assertThat(objects(access).get(0).path("certificates"))
                 .isEqualTo(objects(certificates).get(0));
     }
@@ -177,7 +177,7 @@ class KubernetesTest {
         Path file = Files.writeString(directory.resolve("values.yaml"), values);
         Map<String, JsonNode> byKind = new HashMap<>();
         objects(tools.run("helm", "template", CHART, "--values", file))
-                .forEach(object -> byKind.put(object.path("kind").asText(), object));
+                .forEach(object -> byKind.put(object.path("kind").asString(), object));
         return byKind;
     }
 
@@ -252,9 +252,9 @@ class KubernetesTest {
                 Map.entry("/spec/containers/0/imagePullPolicy", "Always"),
                 Map.entry("/spec/containers/0/readinessProbe/httpGet/path", "/serving"));
         expected.forEach(
-                (path, value) -> assertThat(pod.at(path).asText()).as(path).isEqualTo(value));
-        assertThat(pod.findValuesAsText("mountPath")).contains("/dumps");
-        assertThat(pod.at("/spec/containers/0/env").findValuesAsText("value"))
+                (path, value) -> assertThat(pod.at(path).asString()).as(path).isEqualTo(value));
+        assertThat(pod.findValuesAsString("mountPath")).contains("/dumps");
+        assertThat(pod.at("/spec/containers/0/env").findValuesAsString("value"))
                 .contains("UTC")
                 .anyMatch(options -> options.startsWith("-Xmx1g ") && options.endsWith(" -XX:+UseZGC -Dnote=\"#1\""));
         assertThat(kubectl("get", "serviceaccount", "quorate", "-o", "jsonpath={.metadata.annotations.role}"))

@@ -3,12 +3,12 @@ package io.quorate.cli.compatibility;
 import static io.quorate.cli.compatibility.Recorder.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import tools.jackson.databind.JsonNode;
 
 /** The steps of {@link ReleaseUpgradeTest} that need feature level 9. They use the application {@code AccountBook}, as the release compiled it. */
 final class LevelNineExchange {
@@ -52,7 +52,7 @@ final class LevelNineExchange {
         assertThat(keyedAppend(previous)).as("the repeated append").isEqualTo(previousAnswer);
         assertThat(run(reader, "app append " + SHARD + " cancel:pending-" + previous)
                         .path("value")
-                        .asText())
+                        .asString())
                 .isEqualTo("cancelled true");
 
         run(writer, "app append " + SHARD + " after:1:fired-" + stage);
@@ -60,7 +60,7 @@ final class LevelNineExchange {
         eventually().untilAsserted(() -> {
             assertThat(run(Build.current(), "app query " + SHARD + " all")
                             .path("value")
-                            .asText())
+                            .asString())
                     .containsOnlyOnce("fired-" + stage + "(timer)");
             assertThat(run(Build.current(), "kv scan orders --prefix ~").path("entries"))
                     .isEmpty();
@@ -72,7 +72,7 @@ final class LevelNineExchange {
         eventually().untilAsserted(() -> run(reader, "backup restore @/backup-" + stage + " --only " + stage));
         assertThat(run(Build.current(), "kv get " + stage + " key")
                         .path("value")
-                        .asText())
+                        .asString())
                 .isEqualTo("value");
         leaveForNextLeader(stage);
     }

@@ -72,7 +72,7 @@ final class LevelTenScenario {
         cli.run("shards split orders --at m --yes" + at);
         cli.run("shards trim orders-a --yes" + at);
         cli.run("backup create @/places/plain" + at);
-        String split = cli.run("operations list" + at).findValue("id").asText();
+        String split = cli.run("operations list" + at).findValue("id").asString();
         cli.run("operations show " + split + at);
         api.operations(split);
         cli.run(PARTLY, "debug log-level" + at);
@@ -84,7 +84,7 @@ final class LevelTenScenario {
         cli.until(
                 OK,
                 "backup schedule" + at,
-                answer -> answer.at("/schedule/lastComplete").isTextual());
+                answer -> answer.at("/schedule/lastComplete").isString());
         cli.run("backup list @/places/scheduled");
         cli.run("backup verify @/places/scheduled");
         api.schedule();
@@ -97,7 +97,7 @@ final class LevelTenScenario {
         CommandReply.of("peers remove carts n2" + at, directory);
         cli.until(OK, "losses list" + at, answer -> answer.findValue("id") != null);
         api.losses();
-        String id = cli.run("losses list" + at).findValue("id").asText();
+        String id = cli.run("losses list" + at).findValue("id").asString();
         cli.run("losses acknowledge " + id + " --yes" + at);
     }
 }

@@ -111,7 +111,7 @@ final class MaintenanceScenario {
         cli.run("repair" + at);
         cli.until(OK, "salvage list" + at, answer -> answer.findValue("id") != null);
         cli.until(PARTLY, "status" + at, answer -> answer.findValue("setAside") != null);
-        String id = cli.run("salvage list" + at).findValue("id").asText();
+        String id = cli.run("salvage list" + at).findValue("id").asString();
         cli.run(PARTLY, "salvage read " + id + " --save @/salvaged" + at);
         cli.run("salvage discard " + id + " --yes" + at);
     }

@@ -3,7 +3,6 @@ package io.quorate.cli.compatibility;
 import static io.quorate.cli.compatibility.Recorder.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Runs nodes that support one feature level more than this build, in a cluster that has not been raised to it. */
 @Tag("release")
@@ -91,11 +91,11 @@ class NextLevelTest {
         run("b", "shards upgrade meta");
         run("b", "backup restore @/backup --only saved");
 
-        assertThat(run("b", "kv get saved key").path("value").asText()).isEqualTo("restored");
+        assertThat(run("b", "kv get saved key").path("value").asString()).isEqualTo("restored");
         eventually()
                 .untilAsserted(() -> assertThat(run("b", "kv get primary key --consistency eventual")
                                 .path("value")
-                                .asText())
+                                .asString())
                         .isEqualTo("shipped"));
         assertThat(levels("b")).isEqualTo(Map.of("meta", NEXT, "primary", NEXT, "saved", NEXT));
     }
@@ -147,7 +147,7 @@ class NextLevelTest {
         Map<String, Integer> levels = new HashMap<>();
         for (JsonNode shard : run(node, "shards list").path("shards")) {
             levels.put(
-                    shard.at("/descriptor/shard").asText(),
+                    shard.at("/descriptor/shard").asString(),
                     shard.at("/versions/featureLevel").asInt());
         }
         return levels;

@@ -1,10 +1,10 @@
 package io.quorate.cli.compatibility;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Adds what an OpenAPI document promises to a snapshot. References are followed, so descriptions and the names of components may change.
@@ -50,7 +50,7 @@ final class OpenApiFacts {
             JsonNode parameter = resolve(reference);
             addInput(
                     name,
-                    parameter.path("in").asText() + " " + parameter.path("name").asText(),
+                    parameter.path("in").asString() + " " + parameter.path("name").asString(),
                     parameter);
         }
         addInput(name, "body", resolve(operation.path("requestBody")));
@@ -104,6 +104,6 @@ final class OpenApiFacts {
     }
 
     private JsonNode resolve(JsonNode node) {
-        return node.has("$ref") ? document.requiredAt(node.path("$ref").asText().substring(1)) : node;
+        return node.has("$ref") ? document.requiredAt(node.path("$ref").asString().substring(1)) : node;
     }
 }

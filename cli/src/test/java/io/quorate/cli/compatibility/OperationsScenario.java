@@ -3,7 +3,6 @@ package io.quorate.cli.compatibility;
 import static io.quorate.cli.command.support.ExitCode.OK;
 import static io.quorate.cli.command.support.ExitCode.REFUSED;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.app.Application;
@@ -21,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Takes the snapshot of the answers that release 0.1 lacks: Paxos and gossip shards, failover, the arbiter, recovery and the HTTP API.
@@ -104,7 +104,7 @@ final class OperationsScenario {
 
     private void gossip() {
         cli.run("kv put carts ann apples" + at);
-        String context = cli.run("kv get carts ann" + at).path("context").asText();
+        String context = cli.run("kv get carts ann" + at).path("context").asString();
         cli.run("kv put carts ann pears" + at);
         // The context has not seen the second put, so both values stay.
         cli.run("conflicts resolve carts ann --set plums --context " + context + at);

@@ -3,7 +3,6 @@ package io.quorate.cli.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.Main;
 import io.quorate.cli.command.support.ExitCode;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.util.function.Predicate;
 import org.awaitility.core.ConditionFactory;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
 
 /** Runs commands, checks their exit status, and adds the fields of their answers to a snapshot. */
 final class Recorder {

@@ -3,7 +3,6 @@ package io.quorate.cli.compatibility;
 import static io.quorate.cli.compatibility.Recorder.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Replaces three node processes of the last release by this build, one at a time, goes back, and upgrades again. A client of each build
@@ -95,7 +95,7 @@ class ReleaseUpgradeTest {
             run(current, "leader transfer paxos " + node);
             JsonNode keys = run(current, "kv scan paxos --limit 1000000");
             assertEveryAcknowledgedWrite(keys, "value");
-            assertThat(Collections.frequency(keys.findValuesAsText("value"), LARGE_ENOUGH_TO_CODE))
+            assertThat(Collections.frequency(keys.findValuesAsString("value"), LARGE_ENOUGH_TO_CODE))
                     .as("coded values on %s", node)
                     .isEqualTo(engineExchanges);
         }
@@ -106,7 +106,7 @@ class ReleaseUpgradeTest {
             eventually()
                     .untilAsserted(() -> assertThat(
                                     current.run("kv scan gossip --limit 1000000 --server " + address, directory)
-                                            .findValuesAsText("value"))
+                                            .findValuesAsString("value"))
                             .as("gossip writes at %s", address)
                             .isEqualTo(written));
         }
@@ -258,7 +258,7 @@ class ReleaseUpgradeTest {
         for (String engine : engines) {
             assertThat(run(release, "kv get meanwhile-" + engine + " key")
                             .path("value")
-                            .asText())
+                            .asString())
                     .isEqualTo(engine);
             run(release, "kv put meanwhile-" + engine + " back 1 --concern all");
         }
@@ -304,18 +304,18 @@ class ReleaseUpgradeTest {
         run(writer, "shards create " + shard);
         run(writer, "kv put " + shard + " key value --concern all");
         run(writer, "raid put " + shard + " file @/file --redundancy raid5:2+1 --chunk 4KiB");
-        assertThat(run(reader, "kv get " + shard + " key").path("value").asText())
+        assertThat(run(reader, "kv get " + shard + " key").path("value").asString())
                 .isEqualTo("value");
         run(reader, "raid get " + shard + " file --save @/" + shard);
         assertThat(directory.resolve(shard)).hasBinaryContent(content);
         eventually()
                 .untilAsserted(
-                        () -> assertThat(run(reader, "nodes list").path("nodes").findValuesAsText("answers"))
+                        () -> assertThat(run(reader, "nodes list").path("nodes").findValuesAsString("answers"))
                                 .containsExactly("true", "true", "true"));
         exchangeOnPaxosAndGossip(writer, reader, shard);
         levelNine.exchange(writer, reader, shard);
         assertThat(reader.run("backup verify @/backup-" + shard, directory).path("provenRoutes"))
-                .extracting(JsonNode::asText)
+                .extracting(JsonNode::asString)
                 .contains("bank");
         tables.exchange(writer, reader);
     }
@@ -334,12 +334,12 @@ class ReleaseUpgradeTest {
     private void assertHealthOfAllNodes() {
         eventually()
                 .untilAsserted(() -> assertThat(
-                                run(current, "status").at("/health/nodes").findValuesAsText("cause"))
+                                run(current, "status").at("/health/nodes").findValuesAsString("cause"))
                         .containsExactly("NONE", "NONE", "NONE"));
         eventually()
                 .untilAsserted(() -> assertThat(run(current, "status").path("nodes"))
                         .filteredOn(node -> node.has("release"))
-                        .extracting(node -> node.path("node").asText())
+                        .extracting(node -> node.path("node").asString())
                         .containsExactlyInAnyOrderElementsOf(NODES));
     }
 
@@ -374,7 +374,7 @@ class ReleaseUpgradeTest {
         entries.sort(Comparator.comparingLong(ReleaseUpgradeTest::position));
         for (Build build : List.of(release, current)) {
             List<String> found = entries.stream()
-                    .map(entry -> entry.path(field).asText())
+                    .map(entry -> entry.path(field).asString())
                     .filter(text -> text.startsWith(build.name()))
                     .toList();
             assertThat(found).as("writes of %s", client(build)).isEqualTo(acknowledged(build));

@@ -2,7 +2,6 @@ package io.quorate.cli.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Restores the backups of releases into a new cluster of two nodes, which striped files need. The expected values are those that {@code LevelTenBackups} and {@code
@@ -114,7 +114,7 @@ class ReleasedBackupsTest {
         run("kv scan " + shard)
                 .path("entries")
                 .forEach(entry ->
-                        keys.put(entry.path("key").asText(), entry.path("value").asText()));
+                        keys.put(entry.path("key").asString(), entry.path("value").asString()));
         return keys;
     }
 

@@ -1,6 +1,5 @@
 package io.quorate.cli.compatibility;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
@@ -8,6 +7,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What a build offers to scripts, as a sorted set of lines. Each line states one fact, in the form {@code KIND SUBJECT: DETAIL}, so

@@ -2,7 +2,6 @@ package io.quorate.cli.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.statemachine.cluster.status.BuildInfo;
 import java.io.File;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Stages a release from a copy of the sources, and builds users' projects against that directory alone. */
 @Tag("release")
@@ -86,9 +86,9 @@ class StagedReleaseTest {
         new JsonMapper()
                 .readTree(staged.resolve("quorate-" + VERSION + ".cdx.json").toFile())
                 .path("components")
-                .forEach(part -> (part.findValuesAsText("name").contains("quorate:bundled-in") ? bundled : listed)
-                        .add(part.path("name").asText() + "-"
-                                + part.path("version").asText() + ".jar"));
+                .forEach(part -> (part.findValuesAsString("name").contains("quorate:bundled-in") ? bundled : listed)
+                        .add(part.path("name").asString() + "-"
+                                + part.path("version").asString() + ".jar"));
 
         assertThat(tools.run("tar", "-tzf", staged.resolve("quorate-" + VERSION + ".tar.gz"))
                         .lines()

@@ -3,11 +3,11 @@ package io.quorate.cli.compatibility;
 import static io.quorate.cli.compatibility.Recorder.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** The steps of {@link ReleaseUpgradeTest} that need tables. They use the application {@code Shelves}, as the release compiled it. */
 final class TableExchange {
@@ -50,7 +50,7 @@ final class TableExchange {
                     .untilAsserted(() -> assertThat(
                                     run(reader, "app query " + shard + " " + SUMMARY + " --encoding hex")
                                             .path("value")
-                                            .asText())
+                                            .asString())
                             .contains("table " + kept + "/", "by-year " + kept + "/", "by-number " + kept + "/"));
             assertThat(run(reader, "tables get " + shard + " books a 101")
                             .at("/row/year")

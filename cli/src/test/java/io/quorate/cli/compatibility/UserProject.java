@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
@@ -78,7 +79,14 @@ final class UserProject {
 
     /** Returns the class path that Maven resolves when a property selects a profile of the project. */
     String classPath(String property, String value) throws IOException, InterruptedException {
-        maven(goal("dependency", "build-classpath"), "-Dmdep.outputFile=class-path", "-D" + property + "=" + value);
+        return classPath(Map.of(property, value));
+    }
+
+    String classPath(Map<String, String> properties) throws IOException, InterruptedException {
+        List<String> arguments =
+                new ArrayList<>(List.of(goal("dependency", "build-classpath"), "-Dmdep.outputFile=class-path"));
+        properties.forEach((property, value) -> arguments.add("-D" + property + "=" + value));
+        maven(arguments.toArray(String[]::new));
         return Files.readString(directory.resolve("class-path"));
     }
 

@@ -1,13 +1,11 @@
 package io.quorate.cli.contract;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.CommandRun;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** How a command with {@code --json} ended. */
 record CopyAnswer(CommandRun run) {
@@ -49,8 +47,8 @@ record CopyAnswer(CommandRun run) {
 
     List<String> warnings() {
         List<String> lines = new ArrayList<>();
-        json().path("warnings").forEach(line -> lines.add(line.asText()));
-        json().path("notCarriedOver").forEach(line -> lines.add(line.asText()));
+        json().path("warnings").forEach(line -> lines.add(line.asString()));
+        json().path("notCarriedOver").forEach(line -> lines.add(line.asString()));
         return lines;
     }
 
@@ -59,10 +57,6 @@ record CopyAnswer(CommandRun run) {
     }
 
     private JsonNode json() {
-        try {
-            return LocalCluster.ONE_OBJECT.readTree(run.out());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return LocalCluster.ONE_OBJECT.readTree(run.out());
     }
 }

@@ -2,14 +2,12 @@ package io.quorate.cli.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.client.json.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,6 +17,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
 
 /** Calls one node over HTTP, and checks every answer against the OpenAPI document. Relative paths start at {@code /api/v1/}. */
 record ApiCaller(HttpClient client, String origin, OpenApiDocument document, Map<String, String> headers) {
@@ -46,7 +45,7 @@ record ApiCaller(HttpClient client, String origin, OpenApiDocument document, Map
         }
 
         String at(String pointer) {
-            return json().at(pointer).asText();
+            return json().at(pointer).asString();
         }
 
         Exchange expect(int status) {
@@ -61,11 +60,7 @@ record ApiCaller(HttpClient client, String origin, OpenApiDocument document, Map
     }
 
     static JsonNode parse(byte[] json) {
-        try {
-            return new ObjectMapper().readTree(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Json.MAPPER.readTree(json);
     }
 
     ApiCaller with(String header, String value) {

@@ -120,11 +120,11 @@ record DataRouteChecks(ApiCaller api) {
                 .forEach(value ->
                         api.put(shard + "/keys/v?context=" + stale, value).expect(200));
         ApiCaller.Exchange conflicts = api.get(shard + "/items?conflicts=true");
-        assertThat(conflicts.json().findValuesAsText("value")).containsExactly("right", "left");
+        assertThat(conflicts.json().findValuesAsString("value")).containsExactly("right", "left");
         api.put(shard + "/keys/v?context=" + conflicts.at("/items/0/context"), "merged")
                 .expect(200);
         api.delete(shard + "/keys/v?context=" + stale).expect(200);
-        assertThat(api.get(shard + "/items/v").json().findValuesAsText("value")).containsExactly("merged");
+        assertThat(api.get(shard + "/items/v").json().findValuesAsString("value")).containsExactly("merged");
         api.put(shard + "/keys/v?ttlMillis=5", "").expect(400, "gossip");
         api.post(shard + "/transactions", "{'writes':[{'key':'a','value':''}]}").expect(400, "total order");
     }

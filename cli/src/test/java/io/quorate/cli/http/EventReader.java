@@ -2,8 +2,6 @@ package io.quorate.cli.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,6 +16,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Reads server-sent events, and checks them against the OpenAPI document. A stream that is refused or breaks throws an unchecked I/O error. */
 final class EventReader implements AutoCloseable {
@@ -30,7 +30,7 @@ final class EventReader implements AutoCloseable {
         String changes() {
             return data.path("changes")
                     .valueStream()
-                    .map(change -> change.valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")))
+                    .map(change -> change.valueStream().map(JsonNode::asString).collect(Collectors.joining(" ")))
                     .collect(Collectors.joining(", "));
         }
     }

@@ -128,7 +128,7 @@ class HttpApiTest {
         for (ApiCaller node : NODES) {
             eventually(() -> {
                 Exchange topology = node.get("replication/topology").expect(200);
-                assertThat(topology.json().path("nodes").findValuesAsText("name"))
+                assertThat(topology.json().path("nodes").findValuesAsString("name"))
                         .containsExactly("n1", "n2", "n3", "n4");
                 assertThat(topology.at("/nodes/0/zone")).isEqualTo("east");
                 assertThat(topology.at("/health/state")).as(topology.text()).isEqualTo("healthy");
@@ -247,8 +247,8 @@ class HttpApiTest {
         Exchange rest = api.get("shards/orders/keys?encoding=base64url&prefix=cC8&from=" + first.at("/next"))
                 .expect(200);
 
-        assertThat(first.json().findValuesAsText("key")).containsExactly("cC8x", "cC8y");
-        assertThat(rest.json().findValuesAsText("key")).containsExactly("cC8z");
+        assertThat(first.json().findValuesAsString("key")).containsExactly("cC8x", "cC8y");
+        assertThat(rest.json().findValuesAsString("key")).containsExactly("cC8z");
         assertThat(rest.at("/next")).isEmpty();
         api.get("shards/orders/keys?prefix=p/&from=z").expect(200, "[]");
     }
@@ -477,7 +477,7 @@ class HttpApiTest {
         eventually(() -> {
             Exchange topology = api.get("replication/topology").expect(200);
             assertThat(topology.at("/metadataLeader")).isEmpty();
-            assertThat(topology.json().path("nodes").findValuesAsText("reachable"))
+            assertThat(topology.json().path("nodes").findValuesAsString("reachable"))
                     .containsExactly("true", "false", "false", "true");
             assertThat(topology.at("/nodes/0/zone")).isEqualTo("east");
         });

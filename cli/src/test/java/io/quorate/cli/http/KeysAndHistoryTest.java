@@ -213,7 +213,7 @@ class KeysAndHistoryTest {
         String id;
         try (EventReader events = new EventReader(api, "shards/s/changes?slot=feed")) {
             EventReader.Event event = events.nextNamed("message");
-            assertThat(event.data().path("version").asText()).isEqualTo(version);
+            assertThat(event.data().path("version").asString()).isEqualTo(version);
             id = event.id();
         }
         api.json("PATCH", "shards/s/slots/feed", "{'confirmedLsn':" + version + "}")

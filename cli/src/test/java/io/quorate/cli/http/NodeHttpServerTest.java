@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.codahale.metrics.MetricRegistry;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.cli.tls.TestCertificates;
 import io.quorate.server.health.HealthCheck;
 import io.quorate.server.http.NodeHttpServer;
@@ -13,6 +12,7 @@ import io.quorate.server.http.WalEndpoint;
 import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.metrics.MetricsPage;
 import io.quorate.server.tls.TlsMaterial;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.ship.HttpShipping;
 import io.quorate.statemachine.cluster.ship.ShipSeal;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -97,9 +97,9 @@ class NodeHttpServerTest {
         HttpResponse<String> ready = get("/ready");
         assertThat(ready.statusCode()).isEqualTo(200);
         assertThat(ready.headers().firstValue("Content-Type")).hasValue("application/json; charset=utf-8");
-        var json = JsonMapper.builder().build().readTree(ready.body());
-        assertThat(json.get("node").asText()).isEqualTo("n1");
-        assertThat(json.get("phase").asText()).isEqualTo("serving");
+        var json = Json.MAPPER.readTree(ready.body());
+        assertThat(json.get("node").asString()).isEqualTo("n1");
+        assertThat(json.get("phase").asString()).isEqualTo("serving");
         assertThat(json.get("shards").size()).isZero();
         assertThat(get("/serving").statusCode()).isEqualTo(200);
         health.drain();

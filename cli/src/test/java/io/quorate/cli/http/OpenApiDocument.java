@@ -3,8 +3,6 @@ package io.quorate.cli.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.MetricRegistry;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.server.api.ClusterApi;
 import io.quorate.server.health.HealthCheck;
 import io.quorate.server.http.HttpRoute;
@@ -27,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Checks exchanges against the OpenAPI document. It is stricter than JSON Schema, since it also refuses undocumented fields. */
 final class OpenApiDocument {
@@ -36,7 +36,7 @@ final class OpenApiDocument {
 
     OpenApiDocument() {
         try (InputStream in = ClusterApi.class.getResourceAsStream("openapi.json")) {
-            root = new ObjectMapper().readTree(in);
+            root = JsonMapper.shared().readTree(in);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -71,7 +71,7 @@ final class OpenApiDocument {
     }
 
     JsonNode resolve(JsonNode node) {
-        return node.has("$ref") ? root.requiredAt(node.get("$ref").asText().substring(1)) : node;
+        return node.has("$ref") ? root.requiredAt(node.get("$ref").asString().substring(1)) : node;
     }
 
     void check(String method, String path, byte[] sent, ApiCaller.Exchange answer) {
@@ -113,7 +113,7 @@ final class OpenApiDocument {
         String type = value.isIntegralNumber()
                 ? "integer"
                 : value.getNodeType().name().toLowerCase(Locale.ROOT);
-        assertThat(type).as(where).isEqualTo(schema.get("type").asText());
+        assertThat(type).as(where).isEqualTo(schema.get("type").asString());
         if (schema.has("enum")) {
             assertThat(schema.get("enum")).as(where).contains(value);
         }
@@ -121,7 +121,7 @@ final class OpenApiDocument {
             value.forEach(item -> validate(where + "[]", schema.get("items"), item));
         }
         schema.path("required")
-                .forEach(field -> assertThat(value.has(field.asText()))
+                .forEach(field -> assertThat(value.has(field.asString()))
                         .as("%s has %s", where, field)
                         .isTrue());
         if (schema.has("properties")) {

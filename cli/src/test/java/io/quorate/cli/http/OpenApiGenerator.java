@@ -44,12 +44,14 @@ final class OpenApiGenerator {
         return Files.readString(log);
     }
 
-    /** Generates a Java client with Jackson, and compiles it with a program of {@code src/test/programs/openapi}. */
+    /** Generates a Java client with Jackson 2, and compiles it with a program of {@code src/test/programs/openapi}. */
     URLClassLoader compile(String program) throws IOException, InterruptedException {
         run("generate -i api.json -g java --library apache-httpclient -p openApiNullable=false,useJakartaEe=true");
         return compile(
                 program,
-                List.of(TOOLS.resolve("jackson-datatype-jsr310.jar"), TOOLS.resolve("jakarta.annotation-api.jar")));
+                Stream.of("jackson-core", "jackson-databind", "jackson-datatype-jsr310", "jakarta.annotation-api")
+                        .map(library -> TOOLS.resolve(library + ".jar"))
+                        .toList());
     }
 
     /** Does the same with the manual's command, and so with the generator's default library. */

@@ -3,9 +3,6 @@ package io.quorate.cli.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.server.http.HttpRoute;
 import io.quorate.statemachine.access.AccessRole;
 import java.util.ArrayList;
@@ -14,6 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 class OpenApiTest {
     private final OpenApiDocument document = new OpenApiDocument();
@@ -28,7 +28,7 @@ class OpenApiTest {
             HttpRoute route = routes.get(name);
             assertThat(operation
                             .path("x-least-role")
-                            .asText(operation.path("x-role").asText()))
+                            .asString(operation.path("x-role").asString()))
                     .as(name)
                     .isEqualTo(route.role().map(AccessRole::toString).orElse("none"));
             assertThat(parameters(operation, "query")).as(name).containsExactlyInAnyOrderElementsOf(route.parameters());
@@ -49,8 +49,8 @@ class OpenApiTest {
         List<JsonNode> all = new ArrayList<>();
         operation.path("parameters").forEach(parameter -> all.add(document.resolve(parameter)));
         return all.stream()
-                .filter(parameter -> parameter.path("in").asText().equals(place))
-                .map(parameter -> parameter.path("name").asText())
+                .filter(parameter -> parameter.path("in").asString().equals(place))
+                .map(parameter -> parameter.path("name").asString())
                 .toList();
     }
 

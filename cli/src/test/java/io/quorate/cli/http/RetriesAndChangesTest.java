@@ -109,7 +109,7 @@ class RetriesAndChangesTest {
                     .doesNotContain("delete");
 
             nodes.run("shards remove " + engine + " --yes");
-            assertThat(events.nextNamed("end").data().path("code").asText()).isEqualTo("UNKNOWN_SHARD");
+            assertThat(events.nextNamed("end").data().path("code").asString()).isEqualTo("UNKNOWN_SHARD");
         }
         nodes.run("shards create " + engine + " --nodes n1");
         api.with("Last-Event-ID", start)
@@ -239,11 +239,11 @@ class RetriesAndChangesTest {
             for (; !event.name().equals("end"); event = events.next()) {
                 event.data()
                         .path("changes")
-                        .forEach(change -> seen.add(change.path("key").asText()));
+                        .forEach(change -> seen.add(change.path("key").asString()));
             }
             assertThat(event.data().path("status").asInt()).as("%s", event).isEqualTo(410);
             assertThat(seen).isNotEmpty().isEqualTo(written.subList(0, seen.size()));
-            assertThat(endOf(ofShard).data().path("code").asText()).isIn("STANDBY", "SHARD_REPLACED");
+            assertThat(endOf(ofShard).data().path("code").asString()).isIn("STANDBY", "SHARD_REPLACED");
         }
         assertThat(api.get("shards/all/changes?after=" + startOfShard)
                         .expect(200)
@@ -291,7 +291,7 @@ class RetriesAndChangesTest {
             page.json()
                     .path("entries")
                     .forEach(entry -> keys.add(Bytes.wrap(Base64.getUrlDecoder()
-                                    .decode(entry.path("key").asText()))
+                                    .decode(entry.path("key").asString()))
                             .utf8()));
             cursor = page.at("/next");
         } while (!cursor.isEmpty());

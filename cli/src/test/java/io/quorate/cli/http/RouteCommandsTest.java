@@ -2,11 +2,10 @@ package io.quorate.cli.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.manual.ManualPage;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.tables.Request;
 import io.quorate.tables.Schema;
 import io.quorate.tables.TableApplication;
@@ -17,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Commands that take a route in place of a shard. Each shard has a node of its own, so that they can differ. */
 @Tag("release")
@@ -86,13 +86,13 @@ class RouteCommandsTest {
         }
 
         nodes.run("slots create shop-2 audit");
-        JsonNode shards = new ObjectMapper()
+        JsonNode shards = Json.MAPPER
                 .readTree(nodes.expect(ExitCode.PARTLY, "slots pause shop audit --json")
                         .out())
                 .get("shards");
-        assertThat(shards.at("/0/error/kind").asText()).isEqualTo("refused");
+        assertThat(shards.at("/0/error/kind").asString()).isEqualTo("refused");
         assertThat(shards.get(0).has("result")).isFalse();
-        assertThat(shards.at("/1/result/shard").asText()).isEqualTo("shop-2");
+        assertThat(shards.at("/1/result/shard").asString()).isEqualTo("shop-2");
         assertThat(nodes.expect(ExitCode.USAGE, "slots confirm shop audit 1").err())
                 .contains("shop is a route");
         nodes.expect(ExitCode.USAGE, "slots create shop other --from 1");

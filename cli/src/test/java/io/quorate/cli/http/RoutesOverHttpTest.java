@@ -87,10 +87,10 @@ class RoutesOverHttpTest {
                 .at("/token");
         Exchange page =
                 second.get("shards/carts/items?limit=5&after=" + ofLongKey).expect(200);
-        assertThat(page.json().findValuesAsText("key")).isEqualTo(KEYS.subList(0, 5));
+        assertThat(page.json().findValuesAsString("key")).isEqualTo(KEYS.subList(0, 5));
         assertThat(page.at("/items/0/values/0/value")).isEqualTo("w");
         Exchange rest = second.get("shards/carts/items?cursor=" + page.at("/next"));
-        assertThat(rest.expect(200).json().findValuesAsText("counter")).containsExactly("3");
+        assertThat(rest.expect(200).json().findValuesAsString("counter")).containsExactly("3");
         second.get("shards/carts/changes").expect(409, "WRONG_ENGINE");
     }
 
@@ -209,7 +209,7 @@ class RoutesOverHttpTest {
             Exchange page = node.get("shards/" + name + "/keys?limit=5&cursor=" + cursor)
                     .expect(200);
             page.json()
-                    .findValuesAsText("key")
+                    .findValuesAsString("key")
                     .forEach(key -> keys.add(
                             Bytes.wrap(Base64.getUrlDecoder().decode(key)).utf8()));
             cursor = page.at("/next");

@@ -2,7 +2,6 @@ package io.quorate.cli.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.tables.Request;
 import io.quorate.tables.Schema;
@@ -19,6 +18,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The OpenAPI document of a table application passes openapi-generator's validator, and gives a client that works. */
 @Tag("release")

@@ -3,7 +3,6 @@ package io.quorate.cli.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.Main;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A table application's requests over HTTP and from the command line, on embedded nodes. The calls go to n2, which lacks the application. */
 @Tag("integration")
@@ -105,9 +105,9 @@ class TableCallsTest {
         api.post(shard + "queries/Echo", "{'owner':'bug','sample':" + Wallets.SAMPLE + "}")
                 .expect(500, "QUERY_FAILED");
         JsonNode schemas = api.get(shard + "openapi.json").json().at("/components/schemas");
-        assertThat(schemas.at("/Sample/properties/numbers/$ref").asText()).endsWith("/Numbers");
+        assertThat(schemas.at("/Sample/properties/numbers/$ref").asString()).endsWith("/Numbers");
         assertThat(schemas.at("/Sample/required"))
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .contains("tags", "counts")
                 .doesNotContain("card");
         assertThat(schemas.at("/BalanceResponse/required")).isEmpty();
@@ -155,7 +155,7 @@ class TableCallsTest {
         List<String> owners = new ArrayList<>();
         while (owners.size() < total - 5) {
             ApiCaller.Exchange batch = api.post(deposits + "receive", "").expect(200, "receipt");
-            owners.addAll(batch.json().findValuesAsText("owner"));
+            owners.addAll(batch.json().findValuesAsString("owner"));
             api.post(deposits + "acknowledge", receipts(batch)).expect(204);
         }
         assertThat(owners).doesNotHaveDuplicates().doesNotContain("ann");
@@ -215,7 +215,7 @@ class TableCallsTest {
     }
 
     private static String receipts(ApiCaller.Exchange batch) {
-        return "{'receipts':['" + String.join("','", batch.json().findValuesAsText("receipt")) + "']}";
+        return "{'receipts':['" + String.join("','", batch.json().findValuesAsString("receipt")) + "']}";
     }
 
     @Test
@@ -291,7 +291,7 @@ class TableCallsTest {
                                 "Pay",
                                 "{\"from\":\"a\",\"to\":\"b\",\"cents\":1}")
                         .at("/error/code")
-                        .asText())
+                        .asString())
                 .isEqualTo("no-funds");
         nodes.assertFails(ExitCode.USAGE, "field owner: it is missing", "tables", "call", "shell", "Balance");
         nodes.expect(ExitCode.USAGE, "tables call shell Total --idempotency-key k");

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.topology.NodeId;
 import java.net.InetAddress;
@@ -22,6 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /** With a JSON log, all that a failed start prints on standard error is JSON. A process of its own keeps this JVM's log unchanged. */
 @Tag("integration")
@@ -61,9 +61,9 @@ class JsonFailureTest {
                 last = new JsonMapper().readTree(event);
             }
             assertThat(node.exitValue()).isEqualTo(status);
-            assertThat(last.path("level").asText()).isEqualTo("error");
-            assertThat(last.path("node").asText()).isEqualTo("n1");
-            assertThat(last.path("message").asText()).contains(named.replace("PORT", port));
+            assertThat(last.path("level").asString()).isEqualTo("error");
+            assertThat(last.path("node").asString()).isEqualTo("n1");
+            assertThat(last.path("message").asString()).contains(named.replace("PORT", port));
         }
     }
 

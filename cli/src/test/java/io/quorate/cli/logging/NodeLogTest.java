@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.server.support.LogLevel;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.UUID;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class NodeLogTest {
     private static final String OURS = "io.quorate.statemachine.Replica";
@@ -42,20 +42,20 @@ class NodeLogTest {
     }
 
     private JsonNode json(String format, Object... arguments) throws IOException {
-        return new ObjectMapper().readTree(layout.doLayout(event(OURS, Level.INFO, null, format, arguments)));
+        return Json.MAPPER.readTree(layout.doLayout(event(OURS, Level.INFO, null, format, arguments)));
     }
 
     @Test
     void jsonHasTheNodeTheShardAndTheEvent() throws IOException {
         JsonNode line = json("[{}] opened at lsn {}", "n1.d2d313146fa15646/orders", 5);
         assertThat(List.of("node", "shard", "event", "level"))
-                .map(field -> line.path(field).asText())
+                .map(field -> line.path(field).asString())
                 .containsExactly("n1", "orders", "opened_at_lsn", "info");
         assertThat(json("[{}/{}] x", new NodeId("n1"), new ShardId("n1"))
                         .path("shard")
-                        .asText())
+                        .asString())
                 .isEqualTo("n1");
-        assertThat(json("[{}] x", "orders").path("shard").asText()).isEqualTo("orders");
+        assertThat(json("[{}] x", "orders").path("shard").asString()).isEqualTo("orders");
         for (Object node : List.of(new NodeId("n1"), "n1", "n1.d2d313146fa15646", "host:7001")) {
             assertThat(json("[{}] x", node).has("shard")).as("%s", node).isFalse();
         }
@@ -84,7 +84,7 @@ class NodeLogTest {
         LoggingEvent event = event(OURS, Level.WARN, new IOException(FORGERY), "cannot read {}", FORGERY);
         String json = layout.doLayout(event);
         assertThat(json.split("\\R")).hasSize(1);
-        assertThat(new ObjectMapper().readTree(json).path("message").asText()).endsWith(FORGERY);
+        assertThat(Json.MAPPER.readTree(json).path("message").asString()).endsWith(FORGERY);
         assertThat(LogSetup.text(context, "%ex").doLayout(event).split("\\R"))
                 .filteredOn(line -> !line.startsWith("  "))
                 .hasSize(1);

@@ -1,13 +1,13 @@
 package io.quorate.cli.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.quorate.statemachine.client.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Reads the files in config/monitoring. */
 public final class MonitoringFiles {
@@ -24,21 +24,21 @@ public final class MonitoringFiles {
     }
 
     static JsonNode dashboard() throws IOException {
-        return new ObjectMapper().readTree(text("dashboard.json"));
+        return Json.MAPPER.readTree(text("dashboard.json"));
     }
 
     public static List<String> ruleQueries() throws IOException {
-        return rules().stream().map(rule -> rule.path("expr").asText()).toList();
+        return rules().stream().map(rule -> rule.path("expr").asString()).toList();
     }
 
     /** Returns the queries of panels and variables, with all nodes and shards of the sample's cluster selected. */
     public static List<String> dashboardQueries() throws IOException {
         JsonNode dashboard = dashboard();
-        List<String> queries = new ArrayList<>(dashboard.findValuesAsText("expr"));
+        List<String> queries = new ArrayList<>(dashboard.findValuesAsString("expr"));
         for (JsonNode variable : dashboard.at("/templating/list")) {
-            if (variable.path("type").asText().equals("query")) {
+            if (variable.path("type").asString().equals("query")) {
                 queries.add(variable.path("query")
-                        .asText()
+                        .asString()
                         .replaceFirst("label_values\\((.+), (\\w+)\\)", "count by ($2) ($1)"));
             }
         }

@@ -4,7 +4,6 @@ import static io.quorate.cli.monitoring.PrometheusProcess.promtool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.BitSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Checks config/monitoring without a cluster. */
 class MonitoringFilesTest {
@@ -54,16 +54,16 @@ class MonitoringFilesTest {
         String manual = Files.readString(Path.of("..", "docs", "MONITORING.md"));
 
         assertThat(MonitoringFiles.rules()).isNotEmpty().allSatisfy(rule -> {
-            String name = rule.path("alert").asText();
-            assertThat(rule.at("/annotations/summary").asText()).isNotBlank();
-            assertThat(rule.at("/annotations/description").asText()).isNotBlank();
+            String name = rule.path("alert").asString();
+            assertThat(rule.at("/annotations/summary").asString()).isNotBlank();
+            assertThat(rule.at("/annotations/description").asString()).isNotBlank();
             assertThat(cases).contains("alertname=\"" + name + "\"");
             assertThat(manual)
                     .contains("| `%s` | %s | %s |"
                             .formatted(
                                     name,
-                                    rule.at("/labels/severity").asText(),
-                                    rule.path("for").asText("0m")));
+                                    rule.at("/labels/severity").asString(),
+                                    rule.path("for").asString("0m")));
         });
     }
 

@@ -3,9 +3,8 @@ package io.quorate.cli.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.process.FreePorts;
+import io.quorate.statemachine.client.json.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -18,11 +17,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
 
 /** Runs {@code prometheus} from the PATH on the loopback interface, with the supplied configuration and rules at a faster pace. */
 public final class PrometheusProcess implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -32,7 +31,7 @@ public final class PrometheusProcess implements AutoCloseable {
 
     /** The directory must hold the TLS files that the sample configuration names. */
     public PrometheusProcess(Path directory, List<String> targets) throws IOException {
-        String targetList = "targets: " + JSON.writeValueAsString(targets);
+        String targetList = "targets: " + Json.MAPPER.writeValueAsString(targets);
         String config = MonitoringFiles.text("prometheus.yml")
                 .replace("_interval: 15s", "_interval: 2s")
                 .replaceFirst("targets: \\[.*]", targetList)
@@ -106,7 +105,7 @@ public final class PrometheusProcess implements AutoCloseable {
         assertThat(response.statusCode())
                 .as("%s: %s", request.uri().getQuery(), response.body())
                 .isEqualTo(200);
-        return JSON.readTree(response.body()).path("data");
+        return Json.MAPPER.readTree(response.body()).path("data");
     }
 
     @Override

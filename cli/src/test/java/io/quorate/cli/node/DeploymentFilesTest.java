@@ -2,9 +2,6 @@ package io.quorate.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.quorate.cli.tls.TestCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +14,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Reads the node files of config/deploy with the node's parser, and compares them with the files that start the nodes. */
 @Tag("integration")
@@ -52,11 +52,11 @@ class DeploymentFilesTest {
         DaemonConfig config = parse(
                 objects.get("ConfigMap")
                         .at("/data/node.yaml")
-                        .asText()
+                        .asString()
                         .replace("@POD@", "quorate-1")
                         .replace("@NAMESPACE@", "shop"),
                 "quorate-node",
-                objects.get("ConfigMap").at("/data/access.yaml").asText());
+                objects.get("ConfigMap").at("/data/access.yaml").asString());
         JsonNode set = objects.get("StatefulSet").path("spec");
         JsonNode pod = set.at("/template/spec");
         JsonNode container = pod.at("/containers/0");
@@ -64,32 +64,32 @@ class DeploymentFilesTest {
         container
                 .path("ports")
                 .forEach(port -> ports.put(
-                        port.path("name").asText(), port.path("containerPort").asInt()));
+                        port.path("name").asString(), port.path("containerPort").asInt()));
 
         assertThat(config.tls().orElseThrow().mutual()).isTrue();
         assertThat(config.advertise())
-                .hasToString("quorate-1." + set.path("serviceName").asText() + ".shop.svc.cluster.local:"
+                .hasToString("quorate-1." + set.path("serviceName").asString() + ".shop.svc.cluster.local:"
                         + ports.get("grpc"));
         assertThat(ports)
                 .containsEntry("grpc", config.listen().port())
                 .containsEntry("https", config.http().orElseThrow().port());
-        assertThat(container.findValuesAsText("port"))
+        assertThat(container.findValuesAsString("port"))
                 .as("the ports of the probes")
                 .hasSize(3)
                 .map(ports::get)
                 .containsOnly(config.probes().orElseThrow().port());
-        assertThat(container.at("/readinessProbe/httpGet/scheme").asText()).isEqualTo("HTTPS");
-        assertThat(container.at("/readinessProbe/httpGet/path").asText())
+        assertThat(container.at("/readinessProbe/httpGet/scheme").asString()).isEqualTo("HTTPS");
+        assertThat(container.at("/readinessProbe/httpGet/path").asString())
                 .as("/ready fails on all pods of a shard that is down")
                 .isEqualTo("/serving");
-        assertThat(container.findValuesAsText("mountPath"))
+        assertThat(container.findValuesAsString("mountPath"))
                 .contains(config.dataDirectory().getParent().toString());
         assertThat(pod.path("terminationGracePeriodSeconds").asLong())
                 .isGreaterThan(config.drain().toSeconds());
         assertThat(config.bootstrap().orElseThrow().peers())
                 .hasSize(set.path("replicas").asInt())
                 .contains(config.advertise().toString());
-        assertThat(set.at("/updateStrategy/type").asText())
+        assertThat(set.at("/updateStrategy/type").asString())
                 .as("a rolling update ignores the disruption budget")
                 .isEqualTo("OnDelete");
     }
@@ -122,10 +122,10 @@ class DeploymentFilesTest {
         Map<String, JsonNode> objects = kubernetesObjects();
         Files.writeString(
                 root.resolve("template"),
-                edit.apply(objects.get("ConfigMap").at("/data/node.yaml").asText()));
+                edit.apply(objects.get("ConfigMap").at("/data/node.yaml").asString()));
         String script = objects.get("StatefulSet")
                 .at("/spec/template/spec/containers/0/command/2")
-                .asText()
+                .asString()
                 .replace("/etc/quorate/template/node.yaml", "template")
                 .replaceAll("/tmp|/var/lib/quorate", ".")
                 .replace("exec quorate", ":");
@@ -153,8 +153,8 @@ class DeploymentFilesTest {
                 .isEqualTo(objects.get("Service").at("/spec/selector"));
         assertThat(service.at("/spec/publishNotReadyAddresses").asBoolean()).isFalse();
         assertThat(Files.readString(Path.of("../docs/install.md")))
-                .contains("DNS:" + service.at("/metadata/name").asText() + ".default.svc.cluster.local")
-                .contains("DNS:" + objects.get("Service").at("/metadata/name").asText() + ".default.svc.cluster.local");
+                .contains("DNS:" + service.at("/metadata/name").asString() + ".default.svc.cluster.local")
+                .contains("DNS:" + objects.get("Service").at("/metadata/name").asString() + ".default.svc.cluster.local");
     }
 
     @Test
@@ -167,7 +167,7 @@ class DeploymentFilesTest {
         double jvm = number("-Xmx(\\d+)g", options) + number("MaxDirectMemorySize=(\\d+)g", options) + 0.5;
         assertThat(jvm + stores)
                 .isLessThan(number(
-                        "(\\d+)Gi", container.at("/resources/limits/memory").asText()));
+                        "(\\d+)Gi", container.at("/resources/limits/memory").asString()));
     }
 
     private static int number(String pattern, String text) {
@@ -193,8 +193,8 @@ class DeploymentFilesTest {
                 .readerFor(JsonNode.class)
                 .readValues(DEPLOY.resolve("kubernetes.yaml").toFile())) {
             documents.forEachRemaining(object -> byKind.put(
-                    object.at("/metadata/name").asText().replaceFirst("^quorate-?", "")
-                            + object.path("kind").asText(),
+                    object.at("/metadata/name").asString().replaceFirst("^quorate-?", "")
+                            + object.path("kind").asString(),
                     object));
         }
         return byKind;

@@ -2,11 +2,11 @@ package io.quorate.cli.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 class TerminalTextTest {
     private static String text(int... codePoints) {

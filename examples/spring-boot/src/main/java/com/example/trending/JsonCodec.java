@@ -1,15 +1,17 @@
 package com.example.trending;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.statemachine.app.Codec;
 import io.quorate.wal.log.Bytes;
-import java.io.IOException;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Encodes a type as JSON. It has a mapper of its own, so that Spring's settings cannot change the format of the log. */
 record JsonCodec<T>(Class<T> type) implements Codec<T> {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    // Stored values must always be read in the same way, and these defaults are those that wrote them.
+    private static final JsonMapper JSON =
+            JsonMapper.builderWithJackson2Defaults().build();
 
     @Override
     public Bytes encode(T value) {
@@ -20,8 +22,8 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
     public T decode(Bytes bytes) {
         try {
             return Optional.ofNullable(JSON.readValue(bytes.toArray(), type))
-                    .orElseThrow(() -> new IOException("the value is null"));
-        } catch (IOException e) {
+                    .orElseThrow(() -> new IllegalArgumentException("not a " + type.getSimpleName() + ", but null"));
+        } catch (JacksonException e) {
             throw new IllegalArgumentException("not a " + type.getSimpleName(), e);
         }
     }

@@ -1,7 +1,6 @@
 package io.quorate.failover.execute;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.failover.plan.FailoverAction;
 import io.quorate.failover.plan.FailoverAction.Kind;
 import io.quorate.failover.plan.FailoverDecision;
@@ -29,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /** The JSON form of the planner's records, which is the same in the metadata, in calls and in the output of commands. */
 @SuppressWarnings("checkstyle:MissingJavadocType") // The operation that uses a record explains it.

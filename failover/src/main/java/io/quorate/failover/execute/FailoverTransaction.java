@@ -1,6 +1,5 @@
 package io.quorate.failover.execute;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.plan.ClusterInventory;
 import io.quorate.failover.plan.ClusterInventory.ActiveShard;
 import io.quorate.failover.plan.ClusterInventory.RegisteredNode;
@@ -29,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One reading of the failover state, without the nodes and shards that are gone, and the changes to commit on top of it. Blocking. */
 final class FailoverTransaction {

@@ -3,7 +3,6 @@ package io.quorate.failover.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.failover.plan.ClusterInventory;
 import io.quorate.failover.plan.FailoverAction;
 import io.quorate.failover.plan.FailoverAction.Kind;
@@ -12,6 +11,7 @@ import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverLedger;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.procedure.calls.StoredPolicy;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
@@ -42,7 +42,7 @@ class FailoverDocumentTest {
     private static final ShardId ORDERS = new ShardId("orders");
 
     private static FailoverDocument read(String text) throws IOException {
-        return FailoverDocument.read(new ObjectMapper().readTree(text));
+        return FailoverDocument.read(Json.MAPPER.readTree(text));
     }
 
     @Test

@@ -3,42 +3,37 @@ package io.quorate.server.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.CoercionAction;
-import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializerBase;
-import com.fasterxml.jackson.databind.type.LogicalType;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.wal.io.TextInput;
 import io.quorate.wal.log.Bytes;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.CoercionAction;
+import tools.jackson.databind.cfg.CoercionInputShape;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.std.ToStringSerializerBase;
+import tools.jackson.databind.type.LogicalType;
 
 /** Writes responses, and reads requests strictly: an unknown, repeated or mistyped field is refused by name. */
 final class ApiJson {
-    private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
-                    // A table of field names would keep those of every request.
-                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-                    .build())
-            .defaultPropertyInclusion(
-                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
-            .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
+    private static final JsonMapper MAPPER = Json.mapper()
+            .changeDefaultPropertyInclusion(
+                    _ -> JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
+            .changeDefaultNullHandling(_ -> JsonSetter.Value.forContentNulls(Nulls.FAIL))
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
@@ -47,8 +42,7 @@ final class ApiJson {
             .build();
 
     /** A number is not accepted as data, because its text would change: 1.10 would be stored as 1.1. */
-    static final ObjectMapper DATA_MAPPER = MAPPER.copy()
-            .rebuild()
+    static final ObjectMapper DATA_MAPPER = MAPPER.rebuild()
             .withCoercionConfig(
                     LogicalType.Textual,
                     text -> text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
@@ -67,7 +61,7 @@ final class ApiJson {
     static HttpReply reply(int status, Object body) {
         try {
             return HttpReply.of(status, HttpReply.JSON, Bytes.utf8(MAPPER.writeValueAsString(body) + "\n"));
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException("cannot write " + body.getClass().getSimpleName(), e);
         }
     }
@@ -102,29 +96,26 @@ final class ApiJson {
         } catch (UnrecognizedPropertyException e) {
             throw HttpProblem.invalid(
                     "unknown field '" + e.getPropertyName() + "'; the fields are " + e.getKnownPropertyIds());
-        } catch (JsonMappingException e) {
+        } catch (JacksonException e) {
+            if (!e.getPath().isEmpty()) {
+                throw HttpProblem.invalid("field '" + fieldOf(e) + "' has the wrong type or is out of range");
+            }
             throw HttpProblem.invalid(
-                    e.getPath().isEmpty()
+                    e instanceof DatabindException
                             ? "the body must be one JSON object"
-                            : "field '" + fieldOf(e) + "' has the wrong type or is out of range");
-        } catch (JsonProcessingException e) {
-            throw HttpProblem.invalid("the body is not valid JSON: " + e.getOriginalMessage());
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read a body that is in memory", e);
+                            : "the body is not valid JSON: " + Json.reason(e));
         }
     }
 
-    private static String fieldOf(JsonMappingException failure) {
+    private static String fieldOf(JacksonException failure) {
         return failure.getPath().stream()
-                .map(JsonMappingException.Reference::getFieldName)
+                .map(JacksonException.Reference::getPropertyName)
                 .filter(Objects::nonNull)
                 .collect(Collectors.joining("."));
     }
 
     /** Jackson's own feature for this depends on the default locale. */
     private static final class LowerCaseEnums extends ToStringSerializerBase {
-        private static final long serialVersionUID = 1;
-
         LowerCaseEnums() {
             super(Enum.class);
         }

@@ -1,7 +1,5 @@
 package io.quorate.server.api;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.server.http.EventText;
 import io.quorate.statemachine.node.ChangePosition;
 import io.quorate.statemachine.node.ChangeReader;
@@ -14,6 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The changes between two positions as the text of server-sent events, which all watchers share. An entry always has the same text,

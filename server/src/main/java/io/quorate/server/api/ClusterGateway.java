@@ -1,6 +1,5 @@
 package io.quorate.server.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.failover.operations.SwitchoverOptions;
 import io.quorate.failover.operations.kinds.SwitchoverKind;
 import io.quorate.failover.procedure.OperationFailure;
@@ -47,6 +46,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /** The connections through which the routes reach the cluster. Thread-safe; its methods block, except those that return a future. */
 final class ClusterGateway implements AutoCloseable {

@@ -1,11 +1,10 @@
 package io.quorate.server.api;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonStreamContext;
-import com.fasterxml.jackson.core.JsonToken;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.statemachine.kv.KvCommand;
-import java.io.IOException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamContext;
 
 /** Checks the shape of a JSON body token by token, so that no object is built for one that exceeds a limit. */
 final class JsonLimits {
@@ -18,15 +17,15 @@ final class JsonLimits {
     private JsonLimits() {}
 
     /** @throws HttpProblem at the first token past a limit, or if the body is not one object */
-    static void check(JsonParser parser) throws IOException {
+    static void check(JsonParser parser) {
         if (parser.nextToken() != JsonToken.START_OBJECT) {
             throw HttpProblem.invalid("the body must be a JSON object");
         }
         int values = 1;
-        while (!parser.getParsingContext().inRoot()) {
+        while (!parser.streamReadContext().inRoot()) {
             JsonToken token = parser.nextToken();
             if (token.isStructStart() || token.isScalarValue()) {
-                JsonStreamContext context = parser.getParsingContext();
+                TokenStreamContext context = parser.streamReadContext();
                 checkValue(token.isStructStart() ? context.getParent() : context, ++values);
             }
         }
@@ -35,12 +34,12 @@ final class JsonLimits {
         }
     }
 
-    private static void checkValue(JsonStreamContext container, int values) {
+    private static void checkValue(TokenStreamContext container, int values) {
         if (container.getNestingDepth() > MAX_DEPTH) {
             throw HttpProblem.invalid("the body is nested deeper than the limit of " + MAX_DEPTH + " levels");
         }
         if (container.getEntryCount() > MAX_ITEMS) {
-            String field = container.getParent().getCurrentName();
+            String field = container.getParent().currentName();
             throw HttpProblem.invalid((field == null ? "a part of the body" : "'" + field + "'")
                     + " has more than the limit of " + MAX_ITEMS + " items");
         }

@@ -1,13 +1,13 @@
 package io.quorate.server.http;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.access.Disclosure;
 import io.quorate.statemachine.access.StoredText;
 import io.quorate.wal.log.Bytes;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpStatus;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** An error that is answered as {@code application/problem+json} (RFC 9457). */
 public final class HttpProblem extends RuntimeException {

@@ -1,7 +1,5 @@
 package io.quorate.server.http;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.cluster.ship.HttpShipping;
 import io.quorate.statemachine.cluster.ship.ShipSeal;
@@ -20,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Takes what primaries send to the standbys of this node: {@code POST} with a {@link ShipRequest}, sealed by {@link ShipSeal}. Nothing of a

@@ -3,8 +3,6 @@ package io.quorate.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.server.api.ApiViews.MemberHealthView;
 import io.quorate.server.api.ApiViews.RebuildKind;
 import io.quorate.server.api.ApiViews.RebuildView;
@@ -28,6 +26,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Statuses without metadata, as nodes of an older version give them. */
 class TopologyAssemblyTest {

@@ -2,8 +2,7 @@ package io.quorate.server.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.service.AdminException;
@@ -11,7 +10,6 @@ import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -21,6 +19,7 @@ import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class BundleContentTest {
     private static final String OURS = "io.quorate.statemachine.Replica";
@@ -132,10 +131,6 @@ class BundleContentTest {
     }
 
     private static JsonNode parse(String json) {
-        try {
-            return new ObjectMapper().readTree(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Json.MAPPER.readTree(json);
     }
 }

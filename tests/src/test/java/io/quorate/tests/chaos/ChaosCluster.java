@@ -1,12 +1,11 @@
 package io.quorate.tests.chaos;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.kv.KvQuery;
@@ -33,6 +32,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import tools.jackson.databind.JsonNode;
 
 /** Three node processes with a key-value shard and a log shard on all of them; the third may be their witness. Logs stay in its directory. */
 final class ChaosCluster implements AutoCloseable {
@@ -164,9 +164,9 @@ final class ChaosCluster implements AutoCloseable {
     /** What a node says of its replica of a shard; empty if it does not answer at once. */
     Optional<JsonNode> status(int node, ShardId shard) {
         try {
-            JsonNode all = glances.call(nodes.address(node), "status", new ObjectMapper().createObjectNode(), GLANCE);
+            JsonNode all = glances.call(nodes.address(node), "status", Json.MAPPER.createObjectNode(), GLANCE);
             for (JsonNode status : all.path("shards")) {
-                if (status.path("shard").asText().equals(shard.value())) {
+                if (status.path("shard").asString().equals(shard.value())) {
                     return Optional.of(status);
                 }
             }

@@ -3,7 +3,6 @@ package io.quorate.tests.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.ProcessCluster;
@@ -38,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Faults on three node processes under a light load. It asserts the monitor's verdicts, and prints how long they took. */
 @Tag("chaos")
@@ -147,7 +147,7 @@ class DetectionTimesTest {
                                     .path("nodes")
                                     .path(slow - 1)
                                     .path("reason")
-                                    .asText() + ")",
+                                    .asString() + ")",
                     start);
             eventually()
                     .until(() -> cluster.claimingToLead(ChaosCluster.KV), all -> !all.isEmpty() && !all.contains(slow));
@@ -165,8 +165,8 @@ class DetectionTimesTest {
         nodes().filter(observer -> observer != node)
                 .forEach(observer -> eventually().untilAsserted(() -> {
                     JsonNode seen = view(observer).path("nodes").path(node - 1);
-                    assertThat(seen.path("state").asText() + " "
-                                    + seen.path("cause").asText())
+                    assertThat(seen.path("state").asString() + " "
+                                    + seen.path("cause").asString())
                             .startsWith(verdict);
                 }));
     }
@@ -175,7 +175,7 @@ class DetectionTimesTest {
         eventually()
                 .pollInterval(Duration.ofMillis(330))
                 .untilAsserted(() -> nodes().map(this::view).forEach(view -> {
-                    assertThat(view.findValuesAsText("state"))
+                    assertThat(view.findValuesAsString("state"))
                             .as("%s", view)
                             .hasSize(ChaosCluster.NODES)
                             .containsOnly("HEALTHY");

@@ -109,7 +109,7 @@ class GossipFaultsTest {
                 .atMost(GossipLoad.TIMEOUT)
                 .until(
                         () -> cluster.status(1, GossipLoad.SHARD)
-                                .map(status -> status.path("problem").asText("")),
+                                .map(status -> status.path("problem").asString("")),
                         problem -> problem.filter(expected).isPresent());
     }
 }

@@ -1,11 +1,11 @@
 package io.quorate.tests.chaos;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.topology.ShardId;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
 
 /** Asks every node again and again what it says of its replicas, and notes when that changes. */
 final class NodeWatch implements AutoCloseable {
@@ -46,10 +46,10 @@ final class NodeWatch implements AutoCloseable {
                 ? "leads"
                 : status.path("leader").isNull()
                         ? "knows no leader"
-                        : "follows " + status.path("leader").asText();
+                        : "follows " + status.path("leader").asString();
         String problem = status.path("problem").isNull()
                 ? ""
-                : ", problem: " + status.path("problem").asText();
+                : ", problem: " + status.path("problem").asString();
         return role + " in epoch " + status.path("epoch").asLong() + problem;
     }
 

@@ -1,16 +1,20 @@
 package io.quorate.tests.history;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.tests.history.RegisterAction.CompareAndSet;
 import io.quorate.tests.history.RegisterAction.Read;
 import io.quorate.tests.history.RegisterAction.Write;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /** One {@link HistoryEvent} as one line of JSON and back; the format is drawn in the package description. */
 final class EventCodec {
@@ -18,7 +22,7 @@ final class EventCodec {
     static final int MAX_LINE_BYTES = 1 << 20;
 
     // Non-ASCII is escaped, so that any Java string, lone surrogates included, comes back as it was.
-    private static final JsonFactory JSON = JsonFactory.builder()
+    private static final JsonFactory JSON = Json.factory()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
             .build();
@@ -45,15 +49,15 @@ final class EventCodec {
      */
     static byte[] encode(HistoryEvent event) throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream(160);
-        try (JsonGenerator json = JSON.createGenerator(line)) {
+        try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), line)) {
             json.writeStartObject();
-            json.writeNumberField("process", event.process());
-            json.writeStringField("type", event.type().fileName());
-            json.writeStringField("f", event.action().functionName());
-            json.writeStringField("key", event.key());
-            json.writeFieldName("value");
+            json.writeNumberProperty("process", event.process());
+            json.writeStringProperty("type", event.type().fileName());
+            json.writeStringProperty("f", event.action().functionName());
+            json.writeStringProperty("key", event.key());
+            json.writeName("value");
             writeValue(json, event.action());
-            json.writeNumberField("time", event.timeNanos());
+            json.writeNumberProperty("time", event.timeNanos());
             json.writeEndObject();
         }
         if (line.size() > MAX_LINE_BYTES) {
@@ -63,7 +67,7 @@ final class EventCodec {
         return line.toByteArray();
     }
 
-    private static void writeValue(JsonGenerator json, RegisterAction action) throws IOException {
+    private static void writeValue(JsonGenerator json, RegisterAction action) {
         switch (action) {
             case Read read -> json.writeString(read.value());
             case Write write -> json.writeString(write.value());
@@ -83,17 +87,17 @@ final class EventCodec {
      */
     static HistoryEvent decode(byte[] line, int length) throws BadLineException {
         Fields fields = new Fields();
-        try (JsonParser json = JSON.createParser(line, 0, length)) {
+        try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), line, 0, length)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
                 throw new BadLineException("not a JSON object");
             }
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
+            while (json.nextToken() == JsonToken.PROPERTY_NAME) {
                 fields.take(json);
             }
             if (json.nextToken() != null) {
                 throw new BadLineException("something follows the JSON object");
             }
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new BadLineException(
                     "not JSON: " + e.getMessage().lines().findFirst().orElse(""), e);
         }
@@ -110,7 +114,7 @@ final class EventCodec {
         private boolean valueIsPair;
         private Long time;
 
-        void take(JsonParser json) throws IOException, BadLineException {
+        void take(JsonParser json) throws BadLineException {
             String name = json.currentName();
             JsonToken token = json.nextToken();
             switch (name) {
@@ -125,7 +129,7 @@ final class EventCodec {
         }
 
         private static long integer(String name, JsonToken token, JsonParser json)
-                throws IOException, BadLineException {
+                throws BadLineException {
             if (token != JsonToken.VALUE_NUMBER_INT || json.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
                 throw new BadLineException("'" + name + "' is not a 64-bit integer");
             }
@@ -133,18 +137,18 @@ final class EventCodec {
         }
 
         private static String string(String name, JsonToken token, JsonParser json)
-                throws IOException, BadLineException {
+                throws BadLineException {
             if (token != JsonToken.VALUE_STRING) {
                 throw new BadLineException("'" + name + "' is not a string");
             }
-            return json.getText();
+            return json.getString();
         }
 
-        private static String valueString(JsonToken token, JsonParser json) throws IOException, BadLineException {
+        private static String valueString(JsonToken token, JsonParser json) throws BadLineException {
             return token == JsonToken.VALUE_NULL ? null : string("value", token, json);
         }
 
-        private void takeValue(JsonToken token, JsonParser json) throws IOException, BadLineException {
+        private void takeValue(JsonToken token, JsonParser json) throws BadLineException {
             valueIsPair = token == JsonToken.START_ARRAY;
             if (!valueIsPair) {
                 value = new String[] {valueString(token, json)};

@@ -3,7 +3,6 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.CommandRun;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 @Tag("integration")
 class InterruptedInitTest {
@@ -73,9 +73,9 @@ class InterruptedInitTest {
         assertThat(status.status()).as("%s", status).isNotZero();
         List<String> advice = new ArrayList<>();
         for (JsonNode finding : LocalCluster.ONE_OBJECT.readTree(status.out()).path("findings")) {
-            if (finding.path("code").asText().equals("init_unfinished")) {
-                finding.at("/actions/1/command").forEach(word -> advice.add(word.asText()));
-                assertThat(finding.at("/steps/1/commandLine").asText()).contains(String.join(" ", advice));
+            if (finding.path("code").asString().equals("init_unfinished")) {
+                finding.at("/actions/1/command").forEach(word -> advice.add(word.asString()));
+                assertThat(finding.at("/steps/1/commandLine").asString()).contains(String.join(" ", advice));
             }
         }
         assertThat(advice).as("%s", status).startsWith("init", "--voters", String.valueOf(voters), "--server");

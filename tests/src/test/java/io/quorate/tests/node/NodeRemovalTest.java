@@ -3,9 +3,6 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
@@ -33,6 +30,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A node is removed from the cluster for good, once no shard has it, and is told so if it comes back. */
 @Tag("integration")
@@ -135,7 +135,7 @@ class NodeRemovalTest {
                             () -> raw.call(
                                     address, "status", JsonNodeFactory.instance.objectNode(), LocalCluster.TIMEOUT),
                             answer -> answer.has("dismissed"));
-            assertThat(status.path("dismissed").asText()).contains(before + " was removed");
+            assertThat(status.path("dismissed").asString()).contains(before + " was removed");
             assertThat(status.path("shards")).isEmpty();
         }
         assertRefused("DISMISSED", () -> admin.addPeer(SHARD, address, true), before + " was removed");

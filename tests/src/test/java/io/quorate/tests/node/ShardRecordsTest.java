@@ -3,7 +3,6 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
@@ -27,6 +26,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Creating and removing a shard are records of the metadata: what one leader of it began while a member was down, another one ends
@@ -42,7 +42,7 @@ class ShardRecordsTest {
 
     private static Optional<JsonNode> record(ClusterAdmin admin) {
         for (JsonNode record : AdminJson.asReceived(admin.typed().shards())) {
-            if (record.path("descriptor").path("shard").asText().equals(SHARD.value())) {
+            if (record.path("descriptor").path("shard").asString().equals(SHARD.value())) {
                 return Optional.of(record);
             }
         }
@@ -51,7 +51,7 @@ class ShardRecordsTest {
 
     private static TreeSet<String> done(ClusterAdmin admin) {
         TreeSet<String> done = new TreeSet<>();
-        record(admin).orElseThrow().path("done").forEach(node -> done.add(node.asText()));
+        record(admin).orElseThrow().path("done").forEach(node -> done.add(node.asString()));
         return done;
     }
 
@@ -112,7 +112,7 @@ class ShardRecordsTest {
                 Awaitility.await("n2 has opened it")
                         .atMost(LocalCluster.TIMEOUT)
                         .until(() -> done(admin).contains("n2"));
-                assertThat(record(admin).orElseThrow().path("state").asText()).isEqualTo("CREATING");
+                assertThat(record(admin).orElseThrow().path("state").asString()).isEqualTo("CREATING");
 
                 nodes.stop("n1");
                 nodes.start("n3");
@@ -122,7 +122,7 @@ class ShardRecordsTest {
                         .until(() -> record(admin)
                                 .orElseThrow()
                                 .path("state")
-                                .asText()
+                                .asString()
                                 .equals("ACTIVE"));
                 assertThat(done(admin)).containsExactly("n2", "n3");
                 append(nodes, "served without n1");
@@ -143,7 +143,7 @@ class ShardRecordsTest {
         Awaitility.await("a majority has founded it")
                 .atMost(LocalCluster.TIMEOUT)
                 .until(() -> record(admin)
-                        .filter(record -> record.path("state").asText().equals("ACTIVE"))
+                        .filter(record -> record.path("state").asString().equals("ACTIVE"))
                         .isPresent());
         assertThat(done(admin)).as("n3 was asked and did not answer").containsExactly("n1", "n2");
         append(nodes, "without n3");
@@ -186,7 +186,7 @@ class ShardRecordsTest {
                 .atMost(LocalCluster.TIMEOUT)
                 .until(() -> done(admin).size() == 2);
         assertThat(done(admin)).containsExactly("n1", "n2");
-        assertThat(record(admin).orElseThrow().path("state").asText()).isEqualTo("REMOVING");
+        assertThat(record(admin).orElseThrow().path("state").asString()).isEqualTo("REMOVING");
     }
 
     private static void losesItWhenItIsBack(LocalCluster nodes, ClusterAdmin admin, Path group) throws IOException {

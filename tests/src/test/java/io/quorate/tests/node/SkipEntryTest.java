@@ -3,9 +3,6 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
@@ -40,6 +37,9 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** An entry that the application cannot apply is skipped by all replicas or by none. */
 @Tag("integration")
@@ -181,7 +181,7 @@ class SkipEntryTest extends PoisonedShard {
             DescriptorJson.putConsensus(untold, SuiteEngine.consensus());
             untold.set("peer", leader.path("peers").get(0));
             assertThatThrownBy(
-                            () -> raw.call(leader.path("address").asText(), "peer.put", untold, LocalCluster.TIMEOUT))
+                            () -> raw.call(leader.path("address").asString(), "peer.put", untold, LocalCluster.TIMEOUT))
                     .isInstanceOf(AdminException.class)
                     .hasMessageContaining("must be told first that entry " + poison + " is skipped");
 

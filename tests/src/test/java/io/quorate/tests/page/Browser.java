@@ -3,10 +3,9 @@ package io.quorate.tests.page;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.security.auth.module.UnixSystem;
 import io.quorate.server.ui.TopologyPage;
+import io.quorate.statemachine.client.json.Json;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,6 +23,8 @@ import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.remote.RemoteWebDriver;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The Chromium on the PATH, headless and unable to resolve host names. Its driver is started here and used as a remote one, so
@@ -152,12 +153,12 @@ final class Browser implements AutoCloseable {
 
     /** Asserts that the page has asked only its own origin, and has caused no script error or violation of its policy. */
     void assertNoOutsideRequestOrError() throws IOException {
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = Json.MAPPER;
         List<String> urls = new ArrayList<>();
         for (String line : log("performance")) {
             JsonNode event = json.readTree(line).path("message");
-            if (event.path("method").asText().equals("Network.requestWillBeSent")) {
-                urls.add(event.at("/params/request/url").asText());
+            if (event.path("method").asString().equals("Network.requestWillBeSent")) {
+                urls.add(event.at("/params/request/url").asString());
             }
         }
         assertThat(urls).isNotEmpty().allMatch(url -> url.startsWith(origin + "/"));

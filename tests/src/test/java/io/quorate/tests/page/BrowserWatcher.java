@@ -2,8 +2,8 @@ package io.quorate.tests.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.server.ui.TopologyPage;
+import io.quorate.statemachine.client.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,6 +68,6 @@ final class BrowserWatcher {
 
     Seen seen() throws IOException {
         browser.switchTo(tab);
-        return new ObjectMapper().readValue((String) browser.script("return JSON.stringify(seen)"), Seen.class);
+        return Json.MAPPER.readValue((String) browser.script("return JSON.stringify(seen)"), Seen.class);
     }
 }

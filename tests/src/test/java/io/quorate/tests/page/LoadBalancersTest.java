@@ -6,9 +6,8 @@ import static io.quorate.tests.page.BalancedCluster.eventually;
 import static io.quorate.tests.page.BalancedCluster.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.process.ProcessCluster;
+import io.quorate.statemachine.client.json.Json;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The recipes for nginx and HAProxy on one cluster. Each balancer has a writer and a watcher in Chromium, which both use a route. */
 @Tag("release")
@@ -159,16 +159,16 @@ class LoadBalancersTest {
         String cursor = "";
         do {
             HttpRequest.Builder request = cluster.asReader(cluster.nginx.port(), shard + "/keys?cursor=" + cursor);
-            JsonNode page = new ObjectMapper()
+            JsonNode page = Json.MAPPER
                     .readTree(cluster.assertStatus(200, request).body());
             page.path("entries").forEach(entry -> values.put(text(entry.path("key")), text(entry.path("value"))));
-            cursor = page.path("next").asText();
+            cursor = page.path("next").asString();
         } while (!cursor.isEmpty());
         return values;
     }
 
     private static String text(JsonNode base64url) {
-        return new String(Base64.getUrlDecoder().decode(base64url.asText()), StandardCharsets.UTF_8);
+        return new String(Base64.getUrlDecoder().decode(base64url.asString()), StandardCharsets.UTF_8);
     }
 
     /** Paused peers close no connection, so n1 sees what it would see in a partition. */

@@ -5,7 +5,6 @@ import static io.quorate.tests.page.Browser.shard;
 import static io.quorate.tests.page.GeneratedAnswers.add;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The page on generated answers. */
 @Tag("release")

@@ -109,7 +109,7 @@ final class BackupActions {
                         () -> world.run(site, "backup schedule --json")
                                 .json()
                                 .at("/schedule/lastComplete")
-                                .isTextual());
+                                .isString());
         if (!complete) {
             world.run(site, "backup schedule --remove");
         }

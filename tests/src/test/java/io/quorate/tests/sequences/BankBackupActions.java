@@ -65,7 +65,7 @@ final class BankBackupActions {
     /** The backup may fail, and is then made again. */
     private static void createDisturbed(World world, Bank bank, Path place, OperatorStep step) {
         Reply started = world.run(bank.site, "backup create %s --detach --json", place);
-        String operation = started.json().path("operation").asText();
+        String operation = started.json().path("operation").asString();
         RuleViolation.check(
                 started.ok() && !operation.isEmpty(),
                 Rule.THERE_IS_A_WAY_ON,

@@ -1,9 +1,8 @@
 package io.quorate.tests.sequences;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.route.Router;
 import io.quorate.tables.TableClient;
 import io.quorate.tests.sequences.BankApplication.Tallies;
@@ -13,11 +12,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
 
 /** Checks {@link Rule#MESSAGES_ADD_UP} after each step, and in each restored copy of the bank. */
 final class BankChecks {
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    private static final ObjectMapper JSON = Json.mapper()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .build();
 
     /** The answer to {@code tables lost}. */
     private record Lost(List<Books.Loss> losses, List<Books.Message> messages) {}

@@ -1,6 +1,5 @@
 package io.quorate.tests.sequences;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.tests.simulation.RuleViolation;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** The operator's commands within the main site. */
 final class ClusterActions {
@@ -397,9 +397,9 @@ final class ClusterActions {
         Set<String> named = new HashSet<>();
         for (Reply reply : replies) {
             for (JsonNode shard : reply.json().path("shards")) {
-                if (shard.path("treatment").asText().equals("REBUILD")
+                if (shard.path("treatment").asString().equals("REBUILD")
                         || !shard.path("warnings").isEmpty()) {
-                    named.add(shard.path("shard").asText());
+                    named.add(shard.path("shard").asString());
                 }
             }
         }

@@ -78,7 +78,7 @@ final class HandOverActions {
         return world.run(site, "operations show %s --json", operation)
                 .json()
                 .path("state")
-                .asText();
+                .asString();
     }
 
     private static boolean isSplittable(World world, Shard shard) {

@@ -92,6 +92,6 @@ final class HealthChecks {
 
     private static boolean arbiterIs(World world, Site site, Shard shard, String state) {
         Reply reply = world.run(site, "standby arbiter status %s --json", shard);
-        return reply.ok() && reply.json().at("/arbiter/state").asText().equals(state);
+        return reply.ok() && reply.json().at("/arbiter/state").asString().equals(state);
     }
 }

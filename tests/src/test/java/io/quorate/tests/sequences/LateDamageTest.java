@@ -85,7 +85,7 @@ class LateDamageTest {
                 .orElseThrow()
                 .path("damaged")
                 .path(shard)
-                .asText();
+                .asString();
     }
 
     private void awaitDamage(String shard, String text) {

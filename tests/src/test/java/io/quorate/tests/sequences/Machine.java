@@ -1,8 +1,5 @@
 package io.quorate.tests.sequences;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.process.JavaProcessSpec;
@@ -28,6 +25,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A node's address and disk, and the node while it runs. The thread of its sequence owns it. */
 final class Machine {
@@ -118,15 +118,15 @@ final class Machine {
 
     /** Returns true if it was part of no cluster when it last answered. */
     boolean isBlank() {
-        return !status.path("cluster").isTextual();
+        return !status.path("cluster").isString();
     }
 
     String cluster() {
-        return status.path("cluster").asText();
+        return status.path("cluster").asString();
     }
 
     String peer() {
-        return status.path("peer").asText();
+        return status.path("peer").asString();
     }
 
     /** Starts or thaws the node. */
@@ -213,7 +213,7 @@ final class Machine {
     /** Returns the replica as of the last refresh, if the node is up. */
     Optional<SeenReplica> replica(String shard) {
         for (JsonNode replica : status.path("shards")) {
-            if (isUp() && replica.path("shard").asText().equals(shard)) {
+            if (isUp() && replica.path("shard").asString().equals(shard)) {
                 return Optional.of(SeenReplica.of(replica));
             }
         }
@@ -247,7 +247,7 @@ final class Machine {
                                 .put("shard", shard)
                                 .put("timeoutMillis", CALL.toMillis())
                                 .put("query", Base64.getEncoder().encodeToString(query.toArray()))))
-                .map(answer -> answer.path("answer").asText());
+                .map(answer -> answer.path("answer").asString());
     }
 
     /** Brings {@link #holds} up to date, if the node is up. */

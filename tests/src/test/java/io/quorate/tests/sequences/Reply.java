@@ -1,22 +1,20 @@
 package io.quorate.tests.sequences;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.quorate.cli.command.Main;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.statemachine.client.json.Json;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** A command's exit code, with its standard output and error. */
 record Reply(int code, String text) {
     /** The exit code of a process that got SIGKILL. */
     static final int KILLED = 137;
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     static Reply of(String line) {
         StringWriter text = new StringWriter();
@@ -48,7 +46,7 @@ record Reply(int code, String text) {
         return text.lines()
                 .filter(line -> line.startsWith("{"))
                 .findFirst()
-                .map(line -> Disk.call(() -> JSON.readTree(line)))
+                .map(line -> Disk.call(() -> Json.MAPPER.readTree(line)))
                 .orElse(MissingNode.getInstance());
     }
 

@@ -1,10 +1,10 @@
 package io.quorate.tests.sequences;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.topology.Role;
 import java.util.Collections;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** What a node reports of one of its replicas. Members are peer ids. */
 record SeenReplica(
@@ -15,13 +15,13 @@ record SeenReplica(
                 DescriptorJson.readConsensus(json.path("descriptor")).engine(),
                 json.path("leads").asBoolean(),
                 json.path("standby").asBoolean(),
-                json.path("peers").findValuesAsText("id"),
+                json.path("peers").findValuesAsString("id"),
                 votersAmong(json.path("peers")),
                 json.path("appliedLsn").asLong());
     }
 
     static int votersAmong(JsonNode peers) {
-        return Collections.frequency(peers.findValuesAsText("role"), Role.VOTER.name());
+        return Collections.frequency(peers.findValuesAsString("role"), Role.VOTER.name());
     }
 
     boolean isGossip() {

@@ -1,6 +1,5 @@
 package io.quorate.tests.sequences;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** One cluster's machines, and the newest metadata that the cluster has shown. Actions are chosen from this model. */
 final class Site {
@@ -150,8 +150,8 @@ final class Site {
 
     void noteLostShards(Reply recovery) {
         for (JsonNode treated : recovery.json().path("shards")) {
-            String shard = treated.path("shard").asText();
-            if (treated.path("treatment").asText().equals("NO_SURVIVOR")) {
+            String shard = treated.path("shard").asString();
+            if (treated.path("treatment").asString().equals("NO_SURVIVOR")) {
                 placement(shard).ifPresent(placed -> declaredLost.put(shard, placed.generation()));
             }
         }
@@ -169,7 +169,7 @@ final class Site {
                 .filter(Placement::isGossip)
                 .forEach(placed -> declaredVoters.remove(placed.group()));
         for (JsonNode treated : recovery.json().path("shards")) {
-            if (treated.path("shard").asText().equals(META)
+            if (treated.path("shard").asString().equals(META)
                     && treated.path("copies").isEmpty()) {
                 placement(META).ifPresent(placed -> declaredVoters.remove(placed.group()));
             }
@@ -291,25 +291,25 @@ final class Site {
         registered.clear();
         nodes.get()
                 .path("nodes")
-                .forEach(node -> registered.add(node.path("peer").asText()));
+                .forEach(node -> registered.add(node.path("peer").asString()));
         placements.clear();
         for (JsonNode record : shards.get().path("shards")) {
             JsonNode shard = record.path("descriptor");
-            givenUp.remove(shard.path("shard").asText());
+            givenUp.remove(shard.path("shard").asString());
             boolean active = !Set.of("CREATING", "REMOVING")
-                    .contains(record.path("state").asText());
+                    .contains(record.path("state").asString());
             UUID group = DescriptorJson.readDescriptor(shard).chunkGroupId();
             if (active) {
                 declaredVoters.putIfAbsent(group, SeenReplica.votersAmong(shard.path("peers")));
             }
             placements.put(
-                    shard.path("shard").asText(),
+                    shard.path("shard").asString(),
                     new Placement(
                             shard.path("generation").asLong(),
                             group,
                             DescriptorJson.readConsensus(shard).engine(),
                             active,
-                            shard.path("peers").findValuesAsText("id")));
+                            shard.path("peers").findValuesAsString("id")));
         }
         return true;
     }

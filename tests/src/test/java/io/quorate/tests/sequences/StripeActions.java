@@ -1,6 +1,5 @@
 package io.quorate.tests.sequences;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.tests.simulation.RuleViolation;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Striped files, the decay of their chunks, and their checks. */
 final class StripeActions {
@@ -113,7 +113,7 @@ final class StripeActions {
             }
             List<String> parts = world.run(shard.primary, "raid locate %s %s --json", shard, file.key())
                     .json()
-                    .findValuesAsText("condition");
+                    .findValuesAsString("condition");
             if (parts.isEmpty() || !parts.stream().allMatch("held"::equals)) {
                 return Optional.of("the parts of its file " + file.key() + " are " + parts);
             }

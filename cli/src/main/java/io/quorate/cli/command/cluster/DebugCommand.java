@@ -1,6 +1,5 @@
 package io.quorate.cli.command.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnCluster;
@@ -29,6 +28,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Helps to diagnose a cluster. */
 @Command(

@@ -1,6 +1,5 @@
 package io.quorate.cli.command.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
@@ -36,6 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What every node says of itself. */
 @Command(

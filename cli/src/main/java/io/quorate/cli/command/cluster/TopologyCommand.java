@@ -1,9 +1,5 @@
 package io.quorate.cli.command.cluster;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandGroup;
@@ -22,6 +18,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The topology as a whole. */
 @Command(
@@ -81,8 +80,8 @@ public final class TopologyCommand extends CommandGroup {
 
         private static JsonNode json(String yaml) {
             try {
-                return new ObjectMapper(new YAMLFactory()).readTree(yaml);
-            } catch (JsonProcessingException e) {
+                return new YAMLMapper().readTree(yaml);
+            } catch (JacksonException e) {
                 throw new IllegalStateException("what was written is no YAML: " + yaml, e);
             }
         }

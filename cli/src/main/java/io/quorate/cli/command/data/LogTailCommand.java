@@ -1,6 +1,5 @@
 package io.quorate.cli.command.data;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EntryPrinter;
@@ -34,6 +33,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads. */
 @Command(

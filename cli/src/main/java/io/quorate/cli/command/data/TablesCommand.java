@@ -1,6 +1,5 @@
 package io.quorate.cli.command.data;
 
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ByteProgress;
 import io.quorate.cli.command.support.CommandFailure;
@@ -37,6 +36,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.util.RawValue;
 
 /** Reads, exports and imports the rows of a table application. */
 @Command(

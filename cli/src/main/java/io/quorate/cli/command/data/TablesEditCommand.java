@@ -1,6 +1,5 @@
 package io.quorate.cli.command.data;
 
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.DataFiles;
@@ -23,6 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.util.RawValue;
 
 /** Changes one row through the log. */
 abstract class TablesEditCommand extends TablesCommand.OnOneTable {

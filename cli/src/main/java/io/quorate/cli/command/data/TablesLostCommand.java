@@ -1,6 +1,5 @@
 package io.quorate.cli.command.data;
 
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Confirmation;
@@ -23,6 +22,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.util.RawValue;
 
 /** Lists the messages that are undone or missing. */
 @Command(

@@ -1,6 +1,5 @@
 package io.quorate.cli.command.data;
 
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
@@ -18,6 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.util.RawValue;
 
 /** Prints or counts some rows of a table. */
 @Command(

@@ -1,7 +1,5 @@
 package io.quorate.cli.command.data;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.quorate.cli.command.support.ErrorReport;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
@@ -14,6 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /** Prints each result of a watched query on a line. A refusal is printed too, and the watch continues. */
 final class WatchedLines {

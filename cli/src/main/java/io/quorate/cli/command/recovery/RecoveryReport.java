@@ -1,8 +1,5 @@
 package io.quorate.cli.command.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.failover.recovery.RecoveryResult;
 import io.quorate.failover.recovery.plan.RecoveryPlan;
@@ -20,6 +17,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A recovery's plan and result, as text and as JSON. */
 final class RecoveryReport {

@@ -1,6 +1,5 @@
 package io.quorate.cli.command.recovery;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.BatchOptions;
 import io.quorate.cli.command.support.CommandGroup;
@@ -35,6 +34,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Standbys: copies of a shard in another cluster. */
 @Command(

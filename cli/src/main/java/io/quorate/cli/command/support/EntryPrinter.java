@@ -1,7 +1,5 @@
 package io.quorate.cli.command.support;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.quorate.statemachine.logapp.LogPage;
 import io.quorate.tables.calls.LoggedCommands;
 import io.quorate.topology.ShardId;
@@ -13,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /** Forms in which entries are printed. Call {@link #begin}, {@link #print} for each, {@link #end}. */
 public interface EntryPrinter {

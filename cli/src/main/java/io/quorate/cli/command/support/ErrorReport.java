@@ -1,7 +1,5 @@
 package io.quorate.cli.command.support;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.text.TerminalText;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -13,6 +11,8 @@ import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Tells the user what went wrong: on standard error, or as one JSON object on standard output with {@code --json}. */
 public final class ErrorReport implements IParameterExceptionHandler, IExecutionExceptionHandler {

@@ -1,7 +1,6 @@
 package io.quorate.cli.command.support;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.admin.RouteShards;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.node.NodeModules;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A command for one shard that also takes a route, and then runs for each of its shards. The name counts as a route's only after the

@@ -1,11 +1,8 @@
 package io.quorate.cli.command.support;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.cli.text.TerminalText;
 import io.quorate.cli.text.Utf8;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.wal.log.Bytes;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
@@ -15,12 +12,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
 
 /** Option {@code --json} and the one way in which commands print results. A mixin. */
 public final class Output {
-    private static final ObjectMapper JSON = JsonMapper.builder()
-            .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
-            .build();
+    private static final ObjectMapper JSON =
+            Json.mapper().disable(SerializationFeature.FAIL_ON_EMPTY_BEANS).build();
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
@@ -139,7 +138,7 @@ public final class Output {
     public static String toJson(Object value) {
         try {
             return JSON.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException("cannot be written as JSON: " + value, e);
         }
     }

@@ -8,13 +8,13 @@ import static io.quorate.cli.command.cluster.StatusSummaryTest.shards;
 import static io.quorate.cli.command.cluster.StatusSummaryTest.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A recovery gives up data, so {@code status} advises it only if free space would not bring a majority back. */
 class FullDiskAdviceTest {

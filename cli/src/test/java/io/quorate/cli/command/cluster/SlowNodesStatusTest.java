@@ -9,8 +9,6 @@ import static io.quorate.cli.command.cluster.StatusSummaryTest.shards;
 import static io.quorate.cli.command.cluster.StatusSummaryTest.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
@@ -19,10 +17,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class SlowNodesStatusTest {
     private static ObjectNode reporting(ObjectNode node, Code code) {
-        ClusterFinding finding = new ClusterFinding(code, node.get("node").asText(), "", code.toString());
+        ClusterFinding finding = new ClusterFinding(code, node.get("node").asString(), "", code.toString());
         node.putArray("findings").add(AdminJson.<ObjectNode>write(finding.toReport()));
         return node;
     }
@@ -109,7 +109,7 @@ class SlowNodesStatusTest {
                     .put("cause", "CUT_OFF")
                     .put("reason", "it does not answer")
                     .put("forMillis", silence.toMillis())
-                    .put("address", silent.get(node - 2).get("address").asText())
+                    .put("address", silent.get(node - 2).get("address").asString())
                     .put("answers", false)
                     .set("peer", up(node).get("peer"));
         }

@@ -9,10 +9,9 @@ import static io.quorate.cli.command.cluster.StatusSummaryTest.up;
 import static io.quorate.cli.command.cluster.StatusSummaryTest.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.Main;
 import io.quorate.cli.command.support.ClusterOptions;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.FindingsText;
@@ -22,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 class StatusAdviceTest {
     @Test
@@ -143,7 +143,7 @@ class StatusAdviceTest {
                 .findings()
                 .get(0);
 
-        assertThat(new ObjectMapper()
+        assertThat(Json.MAPPER
                         .valueToTree(finding.toJson(Advice.UNADDRESSED))
                         .get("actions")
                         .toString()

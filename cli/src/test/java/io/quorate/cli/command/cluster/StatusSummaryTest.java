@@ -2,11 +2,8 @@ package io.quorate.cli.command.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
@@ -27,6 +24,9 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 class StatusSummaryTest {
     private static final String ID = new UUID(1, 1).toString();
@@ -138,7 +138,7 @@ class StatusSummaryTest {
     private static List<Code> withoutTheThird(ObjectNode record, String thirdIncarnation) {
         Optional<JsonNode> registered = registered(1, 2, 3);
         ((ObjectNode) registered.orElseThrow().get(2)).put("peer", "n3" + thirdIncarnation);
-        String engine = record.at("/descriptor/consensus").asText("raft");
+        String engine = record.at("/descriptor/consensus").asString("raft");
         return of(
                         registered,
                         shards(record),
@@ -417,7 +417,7 @@ class StatusSummaryTest {
     static StatusSummary with(String pointer, String fields) throws IOException {
         ObjectNode third = up(3, replica("orders", 3, 3));
         third.withObject(pointer)
-                .setAll((ObjectNode) new ObjectMapper().readTree(("{" + fields + "}").replace('`', '"')));
+                .setAll((ObjectNode) Json.MAPPER.readTree(("{" + fields + "}").replace('`', '"')));
         return of(
                 registered(1, 2, 3),
                 shards(record("orders", "ACTIVE", 1, 2, 3)),

@@ -1,7 +1,7 @@
 package io.quorate.failover.backup;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.failover.procedure.calls.StoredPolicy;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
@@ -221,6 +221,6 @@ record BackupManifest(
         }
         String json = header.unwrap(text)
                 .orElseThrow(() -> new IOException("its manifest is damaged: the checksum does not match"));
-        return AdminJson.read(new ObjectMapper().readTree(json), BackupManifest.class);
+        return AdminJson.read(Json.parse(json), BackupManifest.class);
     }
 }

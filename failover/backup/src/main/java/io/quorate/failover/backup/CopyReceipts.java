@@ -1,8 +1,8 @@
 package io.quorate.failover.backup;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.failover.backup.ShardInventory.Source;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.ArchiveDamagedException;
@@ -58,7 +58,7 @@ final class CopyReceipts {
 
         static Receipt decode(Bytes stored) throws IOException {
             Decoder in = new Decoder("the receipt", Decoder.verified("the receipt", stored)).version(VERSION);
-            return AdminJson.read(new ObjectMapper().readTree(in.rest().utf8()), Receipt.class);
+            return AdminJson.read(Json.parse(in.rest().utf8()), Receipt.class);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.quorate.failover.backup;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
@@ -89,7 +89,7 @@ final class ScheduleCopies {
     /** A damaged file counts as none, because it is only a copy, and the leader replaces it. */
     static ScheduleDeclaration read(Path file, ClusterId cluster) {
         try {
-            Stored stored = AdminJson.read(new ObjectMapper().readTree(Files.readAllBytes(file)), Stored.class);
+            Stored stored = AdminJson.read(Json.parse(Files.readString(file)), Stored.class);
             stored.declaration().wanted().ifPresent(ScheduleOps.Wanted::schedule);
             stored.declaration().lapsed().ifPresent(ScheduleOps.Wanted::schedule);
             return stored.version() == VERSION && stored.cluster().equals(cluster) ? stored.declaration() : NEVER;

@@ -2,9 +2,9 @@ package io.quorate.failover.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.failover.backup.BackupManifest.Protection;
 import io.quorate.failover.backup.BackupManifest.SavedShard;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
@@ -56,7 +56,7 @@ class RestoredProtectionTest {
         String stored = "{\"voters\":3,\"archives\":[\"/a\"],\"losses\":"
                 + "[{\"id\":\"s-1\",\"shard\":\"s\",\"message\":\"damage\",\"timeMillis\":7}]}";
 
-        Protection read = AdminJson.read(new ObjectMapper().readTree(stored), Protection.class);
+        Protection read = AdminJson.read(Json.MAPPER.readTree(stored), Protection.class);
 
         assertThat(AdminJson.write(read).toString()).isEqualTo(stored);
     }
@@ -71,7 +71,7 @@ class RestoredProtectionTest {
     }
 
     private static String rewritten(String stored, Class<?> type) throws IOException {
-        return AdminJson.write(AdminJson.read(new ObjectMapper().readTree(stored), type))
+        return AdminJson.write(AdminJson.read(Json.MAPPER.readTree(stored), type))
                 .toString();
     }
 }

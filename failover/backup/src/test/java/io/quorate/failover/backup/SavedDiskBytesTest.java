@@ -2,8 +2,8 @@ package io.quorate.failover.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.failover.backup.BackupManifest.SavedState;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ class SavedDiskBytesTest {
             "{\"path\":\"p\",\"identity\":\"i\",\"sizeBytes\":900,\"diskBytes\":300}";
 
     private static SavedState read(String json) throws IOException {
-        return AdminJson.read(new ObjectMapper().readTree(json), SavedState.class);
+        return AdminJson.read(Json.MAPPER.readTree(json), SavedState.class);
     }
 
     @Test

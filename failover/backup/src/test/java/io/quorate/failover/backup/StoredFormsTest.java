@@ -2,7 +2,7 @@ package io.quorate.failover.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
@@ -30,7 +30,7 @@ class StoredFormsTest {
     private static void assertStoredAs(Record value, String text) throws IOException {
         String json = text.replace("\n", "");
         assertThat(AdminJson.write(value).toString()).isEqualTo(json);
-        assertThat(AdminJson.read(new ObjectMapper().readTree(json), value.getClass()))
+        assertThat(AdminJson.read(Json.MAPPER.readTree(json), value.getClass()))
                 .isEqualTo(value);
     }
 

@@ -3,8 +3,6 @@ package io.quorate.failover.procedure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.operations.DrainOptions;
 import io.quorate.failover.operations.RepairOptions;
 import io.quorate.failover.operations.ReplaceOptions;
@@ -18,6 +16,7 @@ import io.quorate.failover.operations.kinds.SwitchoverKind;
 import io.quorate.failover.procedure.OperationStatus.Failure;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.OperationStatus.State;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -30,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Which operations may run together, how many are kept, and their stored form. */
 class IntentRulesTest {
@@ -187,7 +187,7 @@ class IntentRulesTest {
                 .noting(List.of("copying"), 3)
                 .continuingAfter(FAILURE, 4)
                 .ended(State.DONE, new Result("split", List.of(S), Optional.of(80L), List.of("remove it")), 5);
-        ObjectNode stored = (ObjectNode) new ObjectMapper().readTree(VERSION_1);
+        ObjectNode stored = (ObjectNode) Json.MAPPER.readTree(VERSION_1);
 
         assertThat(intent.write()).hasToString(VERSION_1);
         assertThat(Intent.read(stored)).isEqualTo(intent);

@@ -1,7 +1,5 @@
 package io.quorate.failover.procedure;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.procedure.OperationStatus.Caller;
 import io.quorate.failover.procedure.OperationStatus.Failure;
 import io.quorate.failover.procedure.OperationStatus.Result;
@@ -12,6 +10,8 @@ import io.quorate.statemachine.service.AdminException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An operation as the metadata keeps it, under {@code operation/ID}.

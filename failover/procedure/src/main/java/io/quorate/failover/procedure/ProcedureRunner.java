@@ -1,6 +1,5 @@
 package io.quorate.failover.procedure;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.failover.procedure.OperationStatus.Failure;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.OperationStatus.State;
@@ -17,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Takes one operation to its end, a step at a time. It first claims the intent, and can record nothing once another runner has claimed

@@ -1,6 +1,5 @@
 package io.quorate.failover.procedure;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.node.ops.ModuleContext;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The intents in the metadata. Thread-safe and blocking. All but the local reads need the metadata's leader. */
 final class StoredIntents {

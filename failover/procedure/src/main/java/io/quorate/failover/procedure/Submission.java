@@ -1,10 +1,10 @@
 package io.quorate.failover.procedure;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.UUID;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What a caller asks the cluster to do.

@@ -1,10 +1,6 @@
 package io.quorate.statemachine.route;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.topology.ShardId;
@@ -14,9 +10,13 @@ import io.quorate.topology.route.KeyRanges.Range;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Routes as JSON: {@code {"hash": ["a", "b"]}}, or {@code {"ranges": [{"to": "m", "shard": "a"}, {"from": "m", "shard": "b"}]}}.
@@ -26,8 +26,6 @@ public final class RouteJson {
     public static final String PREFIX = "route/";
 
     private static final String ENDED = "ended";
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private RouteJson() {}
 
@@ -82,14 +80,14 @@ public final class RouteJson {
      * @throws IllegalArgumentException if it is damaged
      */
     public static Optional<Route> find(JsonNode node) {
-        return node.path(ENDED).asBoolean() ? Optional.empty() : Optional.of(read(node));
+        return node.path(ENDED).asBoolean(false) ? Optional.empty() : Optional.of(read(node));
     }
 
     /** Does the same for a route's entry in the metadata. */
     public static Optional<Route> findIn(KvEntry entry) {
         try {
-            return find(JSON.readTree(entry.value().utf8()));
-        } catch (JsonProcessingException e) {
+            return find(Json.parse(entry.value().utf8()));
+        } catch (IOException e) {
             throw new IllegalStateException("the metadata's " + entry.key().utf8() + " is not JSON", e);
         }
     }
@@ -97,16 +95,16 @@ public final class RouteJson {
     /** @throws IllegalArgumentException if it is none */
     public static Route read(JsonNode node) {
         List<ShardId> ring = new ArrayList<>();
-        node.path("hash").forEach(shard -> ring.add(new ShardId(shard.asText())));
+        node.path("hash").forEach(shard -> ring.add(new ShardId(shard.asString(""))));
         if (!ring.isEmpty()) {
             return new HashRing(ring);
         }
         List<Range> ranges = new ArrayList<>();
         node.path("ranges")
                 .forEach(range -> ranges.add(new Range(
-                        range.path("from").asText(),
-                        range.path("to").asText(),
-                        new ShardId(range.path("shard").asText()))));
+                        range.path("from").asString(""),
+                        range.path("to").asString(""),
+                        new ShardId(range.path("shard").asString("")))));
         return new KeyRanges(ranges);
     }
 }

@@ -1,11 +1,11 @@
 package io.quorate.statemachine.service;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.wal.log.Bytes;
-import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 
 /** Bounds the memory that the arguments of all administrative calls take as JSON trees, by measuring them first. Thread-safe. */
 final class ArgumentBudget {
@@ -17,9 +17,6 @@ final class ArgumentBudget {
     /** Shorter arguments are not measured, so that large calls cannot block the nodes' health checks. */
     private static final int SMALL_BYTES = 2048;
 
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .build();
 
     private long usedBytes;
 
@@ -44,7 +41,7 @@ final class ArgumentBudget {
 
     private static int countTokens(Bytes json) {
         int tokens = 0;
-        try (JsonParser parser = JSON.createParser(json.utf8())) {
+        try (JsonParser parser = Json.MAPPER.createParser(json.utf8())) {
             while (parser.nextToken() != null) {
                 if (++tokens > MAX_TOKENS) {
                     throw new AdminException(
@@ -52,7 +49,7 @@ final class ArgumentBudget {
                             "the arguments have more than the limit of " + MAX_TOKENS + " JSON tokens");
                 }
             }
-        } catch (IOException malformed) {
+        } catch (JacksonException malformed) {
             return tokens; // The operation's own parser gets no further, and reports the error.
         }
         return tokens;

@@ -1,11 +1,9 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.concurrent.PeriodicWork;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.kv.KvEntry;
@@ -25,6 +23,7 @@ import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogLife;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,11 +38,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /** Runs the listeners of one route while the node serves. It reads the metadata for a {@link RouteFollower}, and gives that its threads. */
 final class RouteListenerModule implements NodeModule, RouteFollower.Host {
     private static final Logger log = LoggerFactory.getLogger(RouteListenerModule.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final long STEP_MILLIS = 100;
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -122,8 +121,8 @@ final class RouteListenerModule implements NodeModule, RouteFollower.Host {
 
     static JsonNode parse(KvEntry entry) {
         try {
-            return JSON.readTree(entry.value().utf8());
-        } catch (JsonProcessingException e) {
+            return Json.parse(entry.value().utf8());
+        } catch (IOException e) {
             throw new IllegalStateException("the metadata's " + entry.key().utf8() + " is not JSON", e);
         }
     }

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -22,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Knows which routes each shard is in, for the permissions of limited callers. It knows none until such a caller asks, and from then on reads

@@ -1,9 +1,5 @@
 package io.quorate.tables.calls;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
@@ -21,6 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /**
  * Writes the commands in a shard's log as JSON, as in {@code {"Release":{"lock":"printer","token":"3"}}}. It blocks, and is not thread-safe.

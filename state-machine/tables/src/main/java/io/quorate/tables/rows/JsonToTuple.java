@@ -1,11 +1,6 @@
 package io.quorate.tables.rows;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Labels;
 import io.quorate.tables.codec.Shape;
@@ -15,8 +10,6 @@ import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.OmittedFields;
 import io.quorate.wal.io.TextInput;
 import io.quorate.wal.log.Bytes;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -24,20 +17,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
 
 /**
  * Encodes JSON by a shape, and throws a {@link CodecException} that names the field if it does not fit. The tuples decode like those of the
  * application's own codec, but sets and maps keep the order of the input, and a row keeps its own trailing zeros.
  */
 final class JsonToTuple {
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+    private static final JsonFactory JSON = Json.factory()
             // Python writes NaN and Infinity without quotes.
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
             // An export writes the keys of a map as names, however long they are.
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNameLength(TextInput.MAX_LINE_CHARS)
-                    .build())
+            .streamReadConstraints(
+                    Json.readLimits().maxNameLength(TextInput.MAX_LINE_CHARS).build())
             .build();
 
     private static final Set<Scalar> NUMBERS = Set.of(
@@ -52,7 +49,7 @@ final class JsonToTuple {
             Scalar.DECIMAL);
 
     private interface Reading<T> {
-        T from(JsonToTuple converter) throws IOException;
+        T from(JsonToTuple converter);
     }
 
     private final JsonParser json;
@@ -138,7 +135,7 @@ final class JsonToTuple {
     }
 
     private static <T> T parse(String text, boolean row, Reading<T> reading) {
-        try (JsonParser json = JSON.createParser(text)) {
+        try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), text)) {
             JsonToTuple converter = new JsonToTuple(json);
             try {
                 json.nextToken();
@@ -148,11 +145,9 @@ final class JsonToTuple {
                             "more JSON follows; " + (row ? "put each row on a line of its own" : "send one object"));
                 }
                 return result;
-            } catch (JsonProcessingException e) {
+            } catch (JacksonException e) {
                 throw converter.malformed(text, row);
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
@@ -168,20 +163,20 @@ final class JsonToTuple {
                         : "the JSON is invalid at about " + (row ? "column " : "character ") + at + ", near " + near);
     }
 
-    private List<Bytes> fields(Shape.RecordOf record) throws IOException {
+    private List<Bytes> fields(Shape.RecordOf record) {
         return fields(record, FormerValues.NONE);
     }
 
-    private List<Bytes> fields(Shape.RecordOf record, FormerValues former) throws IOException {
+    private List<Bytes> fields(Shape.RecordOf record, FormerValues former) {
         return completed(record, given(record, former::field), former::field);
     }
 
     /** Reads an object. The array has null for each field that it leaves out. */
-    private Bytes[] given(Shape.RecordOf record, IntFunction<FormerValues> former) throws IOException {
+    private Bytes[] given(Shape.RecordOf record, IntFunction<FormerValues> former) {
         expect(JsonToken.START_OBJECT, "an object");
         Bytes[] elements = new Bytes[record.fields().size()];
         boolean[] seen = new boolean[elements.length];
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             int index = indexOf(record.fields(), json.currentName(), "field");
             Field field = record.fields().get(index);
             if (seen[index]) {
@@ -269,13 +264,13 @@ final class JsonToTuple {
         }
     }
 
-    private Bytes element(Shape shape, FormerValues former) throws IOException {
+    private Bytes element(Shape shape, FormerValues former) {
         int start = out.length();
         value(shape, former);
         return out.cut(start);
     }
 
-    private void value(Shape shape, FormerValues former) throws IOException {
+    private void value(Shape shape, FormerValues former) {
         if (json.hasToken(JsonToken.VALUE_NULL) && takesNull(shape)) {
             zero(shape);
             return;
@@ -289,11 +284,11 @@ final class JsonToTuple {
                 if (!number && !flag) {
                     expect(JsonToken.VALUE_STRING, ScalarText.expected(scalar));
                 }
-                text(out, shape, json.getText());
+                text(out, shape, json.getString());
             }
             case Shape.EnumOf names -> {
                 expect(JsonToken.VALUE_STRING, "one of " + names.constants());
-                text(out, shape, json.getText());
+                text(out, shape, json.getString());
             }
             case Shape.OptionalOf optional -> value(optional.value(), former.present());
             case Shape.ListOf list -> array(list.element(), former.elements());
@@ -316,7 +311,7 @@ final class JsonToTuple {
         ScalarText.write(out, shape instanceof Scalar scalar ? scalar : Scalar.STRING, text);
     }
 
-    private void array(Shape element, FormerValues former) throws IOException {
+    private void array(Shape element, FormerValues former) {
         expect(JsonToken.START_ARRAY, "an array");
         out.begin();
         while (json.nextToken() != JsonToken.END_ARRAY) {
@@ -325,7 +320,7 @@ final class JsonToTuple {
         out.end();
     }
 
-    private void entries(Shape.MapOf map, FormerValues former) throws IOException {
+    private void entries(Shape.MapOf map, FormerValues former) {
         boolean named = isText(map.key());
         String expected = named ? "an object" : "an array of [key, value] pairs";
         expect(named ? JsonToken.START_OBJECT : JsonToken.START_ARRAY, expected);
@@ -365,11 +360,11 @@ final class JsonToTuple {
     }
 
     /** A generated class has a field for each record, and some libraries write the unused ones as null. */
-    private void oneOf(Shape.OneOf oneOf, FormerValues former) throws IOException {
+    private void oneOf(Shape.OneOf oneOf, FormerValues former) {
         String expected = "an object with one field, which names the record";
         expect(JsonToken.START_OBJECT, expected);
         boolean found = false;
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = json.currentName();
             Shape.RecordOf record = caseOf(oneOf, name);
             if (json.nextToken() == JsonToken.VALUE_NULL) {
@@ -397,26 +392,26 @@ final class JsonToTuple {
                 + members.stream().map(Field::name).toList());
     }
 
-    private void expectNext(JsonToken token, String expected) throws IOException {
+    private void expectNext(JsonToken token, String expected) {
         json.nextToken();
         expect(token, expected);
     }
 
-    private void expect(JsonToken token, String expected) throws IOException {
+    private void expect(JsonToken token, String expected) {
         if (!json.hasToken(token)) {
             throw new CodecException("expected " + expected + ", but found " + found());
         }
     }
 
-    private String found() throws IOException {
+    private String found() {
         if (!json.hasCurrentToken()) {
             return "nothing";
         }
         return switch (json.currentToken()) {
             case START_OBJECT -> "an object";
             case START_ARRAY -> "an array";
-            case VALUE_STRING, FIELD_NAME -> CodecException.quote(json.getText());
-            default -> json.getText();
+            case VALUE_STRING, PROPERTY_NAME -> CodecException.quote(json.getString());
+            default -> json.getString();
         };
     }
 }

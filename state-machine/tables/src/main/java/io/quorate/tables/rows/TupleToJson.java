@@ -1,7 +1,6 @@
 package io.quorate.tables.rows;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Labels;
 import io.quorate.tables.codec.Shape;
@@ -9,15 +8,12 @@ import io.quorate.tables.codec.Shape.Scalar;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
 
 /** Writes a row, a request, a result or an event as one line of JSON, which {@link JsonToTuple} reads back without loss. */
 final class TupleToJson {
-    private static final JsonFactory JSON = new JsonFactory();
-
     private final JsonGenerator json;
     private final boolean lenient;
     private final Labels labels;
@@ -47,21 +43,19 @@ final class TupleToJson {
 
     private static String write(Shape shape, Bytes tuple, boolean lenient, Labels labels, int version) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator json = JSON.createGenerator(text)) {
+        try (JsonGenerator json = Json.MAPPER.createGenerator(text)) {
             new TupleToJson(json, lenient, labels, version).flat(shape, new TupleReader(tuple));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return text.toString();
     }
 
-    private void flat(Shape shape, TupleReader in) throws IOException {
+    private void flat(Shape shape, TupleReader in) {
         if (shape instanceof Shape.RecordOf record) {
             fields(record, in);
         } else if (shape instanceof Shape.OneOf oneOf) {
             String name = in.string();
             json.writeStartObject();
-            json.writeFieldName(name);
+            json.writeName(name);
             fields(JsonToTuple.caseOf(oneOf, name), in);
             json.writeEndObject();
         } else {
@@ -71,7 +65,7 @@ final class TupleToJson {
     }
 
     /** Reads to the end of the current tuple, and leaves it. */
-    private void fields(Shape.RecordOf record, TupleReader in) throws IOException {
+    private void fields(Shape.RecordOf record, TupleReader in) {
         json.writeStartObject();
         for (int i = 0; i < record.fields().size(); i++) {
             Shape.Field field = record.fields().get(i);
@@ -81,7 +75,7 @@ final class TupleToJson {
                 if (added > 0 && (in.hasNext() ? optional && in.nil() : optional || added > version)) {
                     continue;
                 }
-                json.writeFieldName(field.name());
+                json.writeName(field.name());
                 value(field.shape(), in.hasNext() ? in : new TupleReader(zero(field.shape())));
             } catch (CodecException e) {
                 throw e.in(field.name());
@@ -105,7 +99,7 @@ final class TupleToJson {
         return (zero instanceof Optional<?> ? out.nil() : out.begin().end()).toBytes();
     }
 
-    private void value(Shape shape, TupleReader in) throws IOException {
+    private void value(Shape shape, TupleReader in) {
         switch (shape) {
             case Scalar scalar -> scalar(scalar, ScalarText.read(in, scalar));
             case Shape.EnumOf _ -> json.writeString(in.string());
@@ -127,7 +121,7 @@ final class TupleToJson {
     }
 
     /** Longs, decimals and big integers are strings, because most readers of JSON would round them. */
-    private void scalar(Scalar scalar, String text) throws IOException {
+    private void scalar(Scalar scalar, String text) {
         boolean literal = switch (scalar) {
             case BOOLEAN, BYTE, SHORT, INT, YEAR, VOID -> true;
             case DOUBLE, FLOAT -> ScalarText.isFinite(text);
@@ -141,7 +135,7 @@ final class TupleToJson {
         }
     }
 
-    private void array(Shape element, TupleReader in) throws IOException {
+    private void array(Shape element, TupleReader in) {
         in.begin();
         json.writeStartArray();
         while (in.hasNext()) {
@@ -151,12 +145,12 @@ final class TupleToJson {
         in.end();
     }
 
-    private void entries(Shape.MapOf map, TupleReader in) throws IOException {
+    private void entries(Shape.MapOf map, TupleReader in) {
         in.begin();
         if (JsonToTuple.isText(map.key())) {
             json.writeStartObject();
             while (in.hasNext()) {
-                json.writeFieldName(map.key() instanceof Scalar scalar ? ScalarText.read(in, scalar) : in.string());
+                json.writeName(map.key() instanceof Scalar scalar ? ScalarText.read(in, scalar) : in.string());
                 value(map.value(), in);
             }
             json.writeEndObject();

@@ -1,6 +1,5 @@
 package io.quorate.failover.operations.rejoin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Keeps the plans of unfinished rejoins under {@code rejoin/SHARD} in the metadata, on its leader, and reports them. Thread-safe. */
 public final class RejoinModule implements NodeModule {

@@ -3,15 +3,13 @@ package io.quorate.failover.operations.kinds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.operations.SwitchoverOptions;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.access.Caller;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.Credential;
@@ -31,7 +29,6 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +40,8 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The node's check of a caller, against a server that stands for the standby's cluster and has that cluster's policy. */
 class SwitchoverAuthorizationTest {
@@ -96,12 +95,8 @@ class SwitchoverAuthorizationTest {
         if (!knowsTheCheck || !operation.equals(NodeOps.CHECK_OPERATOR.name())) {
             throw new AdminException(AdminError.UNKNOWN_OPERATION, operation);
         }
-        try {
-            AdminJson.read(new ObjectMapper().readTree(json.utf8()), Credential.class)
-                    .requireOperator(new AccessControl(B1.node(), policyThere), asker);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        AdminJson.read(Json.MAPPER.readTree(json.utf8()), Credential.class)
+                .requireOperator(new AccessControl(B1.node(), policyThere), asker);
         return DescriptorJson.object();
     }
 

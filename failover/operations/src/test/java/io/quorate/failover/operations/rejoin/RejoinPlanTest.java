@@ -2,7 +2,7 @@ package io.quorate.failover.operations.rejoin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters.Vacancy;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.topology.ClusterId;
@@ -80,7 +80,7 @@ class RejoinPlanTest {
 
     private static void assertPinned(Record value, String json) throws IOException {
         assertThat(AdminJson.asReceived(value)).hasToString(json);
-        assertThat(AdminJson.read(new ObjectMapper().readTree(json), value.getClass()))
+        assertThat(AdminJson.read(Json.MAPPER.readTree(json), value.getClass()))
                 .isEqualTo(value);
     }
 

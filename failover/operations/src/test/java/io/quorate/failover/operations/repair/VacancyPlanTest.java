@@ -2,7 +2,6 @@ package io.quorate.failover.operations.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.operations.repair.ClusterRepair.Targets;
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
@@ -29,6 +28,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The shard has voters on n1 and n2, and keeps the place of its witness on n3 for n4. */
 class VacancyPlanTest {

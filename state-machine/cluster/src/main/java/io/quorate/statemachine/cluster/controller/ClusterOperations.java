@@ -1,6 +1,5 @@
 package io.quorate.statemachine.cluster.controller;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.client.authority.ClusterFacts;
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
@@ -35,6 +34,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The operations that change the metadata of shards: carried out on the metadata shard's leader. Blocking. */
 public final class ClusterOperations {

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.cluster.controller;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.metadata.RosterJson;
@@ -17,6 +16,7 @@ import io.quorate.wal.engine.ReplicaRoster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Decides the replicas of gossip shards, on the metadata shard's leader, so that their changes have one order. Blocking. */
 public final class RosterOperations {

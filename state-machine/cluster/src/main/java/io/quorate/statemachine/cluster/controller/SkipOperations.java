@@ -1,6 +1,5 @@
 package io.quorate.statemachine.cluster.controller;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
@@ -9,6 +8,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Lsn;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Records of skips in the metadata: carried out on the metadata shard's leader. Blocking. */
 public final class SkipOperations {

@@ -1,7 +1,5 @@
 package io.quorate.statemachine.cluster.metadata;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
@@ -9,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * How many voters a Raft or Paxos shard should have while a repair or a replacement has taken one out. It is stored before that step, and
@@ -90,6 +90,6 @@ public record DeclaredVoters(int count, List<Vacancy> vacancies) {
                         new NodeId(DescriptorJson.text(vacancy, "left")),
                         new NodeId(DescriptorJson.text(vacancy, "successor")),
                         Role.valueOf(DescriptorJson.text(vacancy, "role")))));
-        return new DeclaredVoters(json.path("count").asInt(), vacancies);
+        return new DeclaredVoters(json.path("count").asInt(0), vacancies);
     }
 }

@@ -1,8 +1,5 @@
 package io.quorate.statemachine.cluster.metadata;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
@@ -19,6 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The JSON forms of what operators and nodes say to one another. */
 public final class DescriptorJson {
@@ -60,7 +60,7 @@ public final class DescriptorJson {
             throw new AdminException("INVALID", "field 'consensusOptions' is not an object: " + given);
         }
         Map<String, String> options = new TreeMap<>();
-        given.fieldNames().forEachRemaining(name -> options.put(name, text(given, name)));
+        given.propertyNames().forEach(name -> options.put(name, text(given, name)));
         return parse(() -> new Consensus(engine, options).checked());
     }
 
@@ -76,10 +76,10 @@ public final class DescriptorJson {
         return parse(() -> new ShardDescriptor(
                 ClusterId.parse(text(node, "cluster")),
                 new ShardId(text(node, "shard")),
-                new Generation(node.path("generation").asLong()),
+                new Generation(node.path("generation").asLong(0)),
                 text(node, "application"),
                 node.path("applyVersion").asInt(1),
-                node.path("standby").asBoolean(),
+                node.path("standby").asBoolean(false),
                 peers,
                 readConsensus(node)));
     }
@@ -108,8 +108,8 @@ public final class DescriptorJson {
     /** A text that must be there. */
     public static String text(JsonNode node, String field) {
         return Optional.ofNullable(node.get(field))
-                .filter(JsonNode::isTextual)
-                .map(JsonNode::asText)
+                .filter(JsonNode::isString)
+                .map(JsonNode::asString)
                 .orElseThrow(() -> new AdminException("INVALID", "field '" + field + "' is missing or no text"));
     }
 

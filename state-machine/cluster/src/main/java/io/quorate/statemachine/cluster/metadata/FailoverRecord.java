@@ -1,12 +1,12 @@
 package io.quorate.statemachine.cluster.metadata;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
 
 /** The part of the failover module's document that the placement of replicas depends on. */
 public final class FailoverRecord {
@@ -20,7 +20,7 @@ public final class FailoverRecord {
     /** Returns the nodes that a stored policy has in maintenance. */
     public static Set<NodeId> inMaintenance(JsonNode policy) {
         Set<NodeId> nodes = new TreeSet<>();
-        policy.path(MAINTENANCE).forEach(name -> nodes.add(new NodeId(name.asText())));
+        policy.path(MAINTENANCE).forEach(name -> nodes.add(new NodeId(name.asString(""))));
         return nodes;
     }
 
@@ -36,7 +36,7 @@ public final class FailoverRecord {
         for (String reserved : List.of(MAINTENANCE, SPARES)) {
             for (JsonNode name : policy.path(reserved)) {
                 if (left.size() > replicas) {
-                    left.remove(new NodeId(name.asText()));
+                    left.remove(new NodeId(name.asString("")));
                 }
             }
         }

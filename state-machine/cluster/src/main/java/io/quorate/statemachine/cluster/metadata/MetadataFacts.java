@@ -1,6 +1,5 @@
 package io.quorate.statemachine.cluster.metadata;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.client.authority.ClusterFacts;
 import io.quorate.statemachine.client.authority.ShardFact;
 import io.quorate.topology.Generation;
@@ -13,6 +12,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads {@link ClusterFacts} from any replica of the metadata. One that lags gives old facts, which change nothing when merged. Blocking. */
 public final class MetadataFacts {

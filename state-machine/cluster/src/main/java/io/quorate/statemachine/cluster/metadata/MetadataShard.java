@@ -1,9 +1,7 @@
 package io.quorate.statemachine.cluster.metadata;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvEntry;
@@ -23,6 +21,7 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,6 +35,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The shard that holds the cluster: JSON documents under {@code node/NAME}, {@code shard/NAME}, {@code route/NAME} and {@code cluster}, changed by
@@ -46,7 +46,6 @@ public final class MetadataShard {
     public static final String APPLICATION = "kv";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final ManagedShard shard;
     private final ReadConsistency consistency;
@@ -262,8 +261,8 @@ public final class MetadataShard {
 
     static ObjectNode parse(Bytes document) {
         try {
-            return (ObjectNode) JSON.readTree(document.utf8());
-        } catch (JsonProcessingException e) {
+            return (ObjectNode) Json.parse(document.utf8());
+        } catch (IOException e) {
             throw new AdminException("METADATA_DAMAGED", "a document of the metadata shard is no JSON: " + document, e);
         }
     }

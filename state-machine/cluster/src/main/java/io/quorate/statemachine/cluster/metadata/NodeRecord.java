@@ -1,7 +1,5 @@
 package io.quorate.statemachine.cluster.metadata;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -10,6 +8,8 @@ import io.quorate.topology.Role;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A node in the metadata. Its document stays when it is removed, for the lives of its disk that are over.
@@ -141,14 +141,14 @@ public record NodeRecord(
     public static NodeRecord read(JsonNode node) {
         return DescriptorJson.parse(() -> {
             Set<PeerId> removed = new TreeSet<>();
-            node.path("removed").forEach(life -> removed.add(PeerId.parse(life.asText())));
+            node.path("removed").forEach(life -> removed.add(PeerId.parse(life.asString(""))));
             return new NodeRecord(
-                    PeerId.parse(node.path("peer").asText()),
-                    node.path("address").asText(),
-                    node.path("zone").asText(),
-                    ChunkUse.parse(node.path("chunks").asText(ChunkUse.NORMAL.toString())),
-                    State.valueOf(node.path("state").asText(State.REGISTERED.name())),
-                    node.path("joined").asLong(),
+                    PeerId.parse(node.path("peer").asString("")),
+                    node.path("address").asString(""),
+                    node.path("zone").asString(""),
+                    ChunkUse.parse(node.path("chunks").asString(ChunkUse.NORMAL.toString())),
+                    State.valueOf(node.path("state").asString(State.REGISTERED.name())),
+                    node.path("joined").asLong(0),
                     removed);
         });
     }

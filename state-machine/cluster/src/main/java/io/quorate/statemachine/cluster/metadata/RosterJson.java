@@ -1,12 +1,12 @@
 package io.quorate.statemachine.cluster.metadata;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ReplicaRoster;
 import java.util.HashMap;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The JSON form of a gossip shard's replicas: {@code {version, peers: [{id, address, role, joined}]}}. */
 public final class RosterJson {
@@ -36,7 +36,7 @@ public final class RosterJson {
         Map<Peer, Long> joined = new HashMap<>();
         node.path("peers")
                 .forEach(peer -> joined.put(
-                        DescriptorJson.readPeer(peer), peer.path("joined").asLong()));
-        return new ReplicaRoster(node.path("version").asLong(), joined);
+                        DescriptorJson.readPeer(peer), peer.path("joined").asLong(0)));
+        return new ReplicaRoster(node.path("version").asLong(0), joined);
     }
 }

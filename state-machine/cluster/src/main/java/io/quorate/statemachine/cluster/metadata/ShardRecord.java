@@ -1,6 +1,5 @@
 package io.quorate.statemachine.cluster.metadata;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -12,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A shard in the metadata: what it is, how far its creation or removal has come, and on which nodes.
@@ -136,13 +136,13 @@ public record ShardRecord(
     public static ShardRecord read(ObjectNode node) {
         return DescriptorJson.parse(() -> {
             Set<NodeId> done = new TreeSet<>();
-            node.path("done").forEach(name -> done.add(new NodeId(name.asText())));
+            node.path("done").forEach(name -> done.add(new NodeId(name.asString(""))));
             return new ShardRecord(
                     DescriptorJson.readDescriptor(node.path("descriptor")),
                     State.valueOf(DescriptorJson.text(node, "state")),
                     done,
-                    node.path("split").asBoolean(),
-                    Optional.ofNullable(node.path(FIRST_STATE).textValue()),
+                    node.path("split").asBoolean(false),
+                    Optional.ofNullable(node.path(FIRST_STATE).stringValue(null)),
                     DeclaredVoters.read(node.path("declaredVoters")));
         });
     }

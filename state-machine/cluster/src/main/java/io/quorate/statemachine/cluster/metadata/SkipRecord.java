@@ -1,7 +1,5 @@
 package io.quorate.statemachine.cluster.metadata;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.store.apply.SkipMark;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
@@ -16,6 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The skip of one entry, in the metadata: the one place that decides it, by compare-and-set.
@@ -137,17 +137,17 @@ public record SkipRecord(
     public static SkipRecord read(JsonNode node) {
         return DescriptorJson.parse(() -> new SkipRecord(
                 DescriptorJson.readDescriptor(node.path("descriptor")),
-                new Lsn(node.path("lsn").asLong()),
-                node.path("attempt").asInt(),
+                new Lsn(node.path("lsn").asLong(0)),
+                node.path("attempt").asInt(0),
                 State.valueOf(DescriptorJson.text(node, "state")),
-                node.path("checksum").asInt(),
+                node.path("checksum").asInt(0),
                 texts(node.path("done")),
                 texts(node.path("lost"))));
     }
 
     private static Set<String> texts(JsonNode list) {
         Set<String> texts = new TreeSet<>();
-        list.forEach(text -> texts.add(text.asText()));
+        list.forEach(text -> texts.add(text.asString("")));
         return texts;
     }
 }

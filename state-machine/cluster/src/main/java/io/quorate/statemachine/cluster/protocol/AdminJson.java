@@ -5,24 +5,7 @@ import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.cfg.CoercionAction;
-import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.POJONode;
-import com.fasterxml.jackson.databind.type.LogicalType;
-import com.fasterxml.jackson.databind.util.NameTransformer;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.Bytes;
@@ -33,6 +16,24 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.cfg.CoercionAction;
+import tools.jackson.databind.cfg.CoercionInputShape;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.node.POJONode;
+import tools.jackson.databind.type.LogicalType;
+import tools.jackson.databind.util.NameTransformer;
 
 /**
  * Binds the records of the admin protocol to JSON. Unknown fields are ignored. An absent or null field reads as zero, false, an empty
@@ -58,10 +59,10 @@ public final class AdminJson {
     @JsonInclude(JsonInclude.Include.NON_DEFAULT)
     public @interface IfSet {}
 
-    private static final ObjectMapper MAPPER = JsonMapper.builder()
+    private static final ObjectMapper MAPPER = Json.mapper()
             .addModule(new ValueBindings().module().setDeserializerModifier(new UnwrappedFields()))
-            .defaultPropertyInclusion(
-                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
+            .changeDefaultPropertyInclusion(
+                    _ -> JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
             .withConfigOverride(
                     Optional.class,
                     type -> type.setIncludeAsProperty(JsonInclude.Value.construct(JsonInclude.Include.NON_EMPTY, null)))
@@ -69,12 +70,12 @@ public final class AdminJson {
                     LogicalType.Textual,
                     text -> List.of(CoercionInputShape.Integer, CoercionInputShape.Float, CoercionInputShape.Boolean)
                             .forEach(shape -> text.setCoercion(shape, CoercionAction.Fail)))
-            .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
-            .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+            .changeDefaultVisibility(visible -> visible.withIsGetterVisibility(JsonAutoDetect.Visibility.NONE))
+            .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
-            .build()
-            .setAnnotationIntrospectors(new JacksonAnnotationIntrospector(), new AbsentFields());
+            .annotationIntrospector(new AbsentFields())
+            .build();
 
     private AdminJson() {}
 
@@ -97,7 +98,7 @@ public final class AdminJson {
     public static JsonNode asReceived(Object value) {
         try {
             return MAPPER.readTree(MAPPER.writeValueAsString(value));
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException("cannot be written as JSON: " + value, e);
         }
     }
@@ -106,23 +107,22 @@ public final class AdminJson {
     public static <T> T read(JsonNode json, Class<T> type) {
         try {
             return MAPPER.treeToValue(json.isMissingNode() || json.isNull() ? MAPPER.createObjectNode() : json, type);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw e.getCause() instanceof AdminException refusal
                     ? refusal
                     : new AdminException(AdminError.INVALID, describe(e), e);
         }
     }
 
-    private static String describe(JsonProcessingException failure) {
+    private static String describe(JacksonException failure) {
         if (failure.getCause() instanceof IllegalArgumentException refusal) {
             return refusal.getMessage();
         }
-        if (!(failure instanceof JsonMappingException mapping)
-                || mapping.getPath().isEmpty()) {
+        if (failure.getPath().isEmpty()) {
             return "a JSON object is expected: " + failure.getOriginalMessage();
         }
-        String field = mapping.getPath().stream()
-                .map(JsonMappingException.Reference::getFieldName)
+        String field = failure.getPath().stream()
+                .map(JacksonException.Reference::getPropertyName)
                 .filter(Objects::nonNull)
                 .collect(Collectors.joining("."));
         return "field '" + field + "' "
@@ -135,12 +135,13 @@ public final class AdminJson {
         private static final long serialVersionUID = 1;
 
         @Override
-        public NameTransformer findUnwrappingNameTransformer(AnnotatedMember field) {
-            return null; // UnwrappedFields reads them.
+        public NameTransformer findUnwrappingNameTransformer(MapperConfig<?> config, AnnotatedMember field) {
+            // UnwrappedFields reads them.
+            return config instanceof DeserializationConfig ? null : super.findUnwrappingNameTransformer(config, field);
         }
 
         @Override
-        public JsonSetter.Value findSetterInfo(Annotated field) {
+        public JsonSetter.Value findSetterInfo(MapperConfig<?> config, Annotated field) {
             JavaType type = field.getType();
             boolean optional = field.hasAnnotation(JsonSetter.class)
                     || type.isPrimitive()

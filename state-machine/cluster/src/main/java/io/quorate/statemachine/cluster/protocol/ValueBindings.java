@@ -1,19 +1,5 @@
 package io.quorate.statemachine.cluster.protocol;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.BeanProperty;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.KeyDeserializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.NameTransformer;
 import io.quorate.statemachine.client.authority.ClusterFacts;
 import io.quorate.statemachine.client.authority.FactsCodec;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
@@ -38,7 +24,6 @@ import io.quorate.wal.log.VersionRange;
 import io.quorate.wal.recovery.SurvivingReplica;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.stripe.chunk.ChunkUse;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -50,6 +35,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.NameTransformer;
 
 /** The JSON forms of the value types in admin records. Those that are objects may be {@code @JsonUnwrapped}. */
 final class ValueBindings {
@@ -120,7 +118,7 @@ final class ValueBindings {
         module.addSerializer(type, new Writer<>(write, false)).addDeserializer(type, new Reader<>(form, read));
     }
 
-    private static final class Writer<T> extends JsonSerializer<T> {
+    private static final class Writer<T> extends ValueSerializer<T> {
         private final Function<T, ?> write;
         private final boolean unwrapped;
 
@@ -130,23 +128,23 @@ final class ValueBindings {
         }
 
         @Override
-        public void serialize(T value, JsonGenerator out, SerializerProvider provider) throws IOException {
+        public void serialize(T value, JsonGenerator out, SerializationContext context) {
             if (!unwrapped) {
-                provider.defaultSerializeValue(write.apply(value), out);
+                context.writeValue(out, write.apply(value));
                 return;
             }
             for (Map.Entry<String, JsonNode> field : ((JsonNode) write.apply(value)).properties()) {
-                provider.defaultSerializeField(field.getKey(), field.getValue(), out);
+                context.defaultSerializeProperty(field.getKey(), field.getValue(), out);
             }
         }
 
         @Override
-        public boolean isEmpty(SerializerProvider provider, T value) {
+        public boolean isEmpty(SerializationContext context, T value) {
             return Optional.empty().equals(value);
         }
 
         @Override
-        public JsonSerializer<T> unwrappingSerializer(NameTransformer names) {
+        public ValueSerializer<T> unwrappingSerializer(NameTransformer names) {
             return new Writer<>(write, true);
         }
 
@@ -156,7 +154,7 @@ final class ValueBindings {
         }
     }
 
-    private static final class Reader<T, J> extends JsonDeserializer<T> {
+    private static final class Reader<T, J> extends ValueDeserializer<T> {
         private final Class<J> form;
         private final Function<J, T> read;
 
@@ -166,7 +164,7 @@ final class ValueBindings {
         }
 
         @Override
-        public T deserialize(JsonParser in, DeserializationContext context) throws IOException {
+        public T deserialize(JsonParser in, DeserializationContext context) {
             J value = context.readValue(in, form);
             return DescriptorJson.parse(() -> read.apply(value));
         }
@@ -177,7 +175,7 @@ final class ValueBindings {
         }
     }
 
-    private static final class OptionalReader extends JsonDeserializer<Optional<?>> implements ContextualDeserializer {
+    private static final class OptionalReader extends ValueDeserializer<Optional<?>> {
         private final JavaType content;
 
         OptionalReader(JavaType content) {
@@ -185,12 +183,12 @@ final class ValueBindings {
         }
 
         @Override
-        public JsonDeserializer<?> createContextual(DeserializationContext context, BeanProperty field) {
+        public ValueDeserializer<?> createContextual(DeserializationContext context, BeanProperty field) {
             return new OptionalReader(context.getContextualType().containedType(0));
         }
 
         @Override
-        public Optional<?> deserialize(JsonParser in, DeserializationContext context) throws IOException {
+        public Optional<?> deserialize(JsonParser in, DeserializationContext context) {
             return Optional.ofNullable(context.readValue(in, content));
         }
 

@@ -1,7 +1,5 @@
 package io.quorate.statemachine.cluster.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.client.core.SeedPoll;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.status.NodeStatus;
@@ -20,6 +18,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The one cluster that administrative calls go to. Once chosen it never changes. Thread-safe. */
 public final class AdminBinding {
@@ -105,7 +105,7 @@ public final class AdminBinding {
 
     /** The cluster that a node's status or a call's arguments name. */
     public static Optional<ClusterId> clusterIn(JsonNode json) {
-        return Optional.ofNullable(json.path(FIELD).textValue())
+        return Optional.ofNullable(json.path(FIELD).stringValue(null))
                 .map(text -> DescriptorJson.parse(() -> ClusterId.parse(text)));
     }
 

@@ -1,12 +1,9 @@
 package io.quorate.statemachine.cluster.rpc;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.client.concurrent.Completions;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.client.net.ConnectionProblem;
 import io.quorate.statemachine.client.net.QuorateMethods;
 import io.quorate.statemachine.client.net.StartingPort;
@@ -23,6 +20,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Bytes;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.time.Duration;
@@ -36,6 +34,8 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Calls the operations of nodes, by address. Blocking and thread-safe. */
 public final class AdminClient implements AutoCloseable {
@@ -47,8 +47,6 @@ public final class AdminClient implements AutoCloseable {
 
     /** Name of the error when a node was sent the call and did not answer, or not in time: what was asked for may have happened. */
     public static final String NO_ANSWER = "NO_ANSWER";
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final NodeChannels channels;
     private final Runnable release;
@@ -196,8 +194,8 @@ public final class AdminClient implements AutoCloseable {
 
     private static JsonNode parse(Bytes json, String address) {
         try {
-            return JSON.readTree(json.utf8());
-        } catch (JsonProcessingException e) {
+            return Json.parse(json.utf8());
+        } catch (IOException e) {
             throw new AdminException("INVALID", "node at " + address + " answered with broken JSON", e);
         }
     }

@@ -1,12 +1,12 @@
 package io.quorate.statemachine.cluster.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Names the node that an administrative call is for, because another node of the cluster may have taken its address. The incarnation is
@@ -34,7 +34,7 @@ public final class AdminRecipient {
 
     /** @throws AdminException {@code UNREACHABLE} if the call is for another node, which has thus not received it */
     public static void check(JsonNode arguments, NodeId self, String address) {
-        String meant = arguments.path(FIELD).asText(self.value());
+        String meant = arguments.path(FIELD).asString(self.value());
         if (!meant.equals(self.value())) {
             throw new AdminException(
                     AdminError.UNREACHABLE,

@@ -1,11 +1,11 @@
 package io.quorate.statemachine.cluster.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.PeerId;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Names the node that makes an administrative call, so that survivors do not carry out the decisions of a lost majority. */
 public final class AdminSender {
@@ -19,7 +19,7 @@ public final class AdminSender {
 
     /** @throws AdminException {@code REFUSED} if the call comes from one of the lost peers */
     public static void check(JsonNode arguments, Set<PeerId> lost) {
-        String sender = arguments.path(FIELD).asText();
+        String sender = arguments.path(FIELD).asString("");
         if (lost.stream().map(PeerId::toString).anyMatch(sender::equals)) {
             throw new AdminException(
                     AdminError.REFUSED, "the caller " + sender + " was declared lost by 'quorate recover'");

@@ -2,8 +2,6 @@ package io.quorate.statemachine.cluster.rpc;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.client.core.KnownAddresses;
 import io.quorate.statemachine.client.core.SeedPoll;
@@ -56,6 +54,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Finds nodes and leaders, calls them, and tries again what fails for a reason that passes. Any seed that answers will do; nodes that

@@ -2,13 +2,13 @@ package io.quorate.statemachine.cluster.rpc;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import java.time.Duration;
 import java.util.function.Consumer;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One call of an operation that cannot report how far it is, such as a checkpoint. Blocking. */
 final class LongCall<Q, R> {

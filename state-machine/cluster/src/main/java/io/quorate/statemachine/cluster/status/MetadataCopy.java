@@ -1,12 +1,12 @@
 package io.quorate.statemachine.cluster.status;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.topology.route.Route;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The lists in one replica of the metadata, and the stored failover policy, which only the failover module can read.

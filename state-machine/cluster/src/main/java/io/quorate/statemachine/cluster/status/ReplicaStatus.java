@@ -1,6 +1,5 @@
 package io.quorate.statemachine.cluster.status;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.protocol.AdminJson.OrEmpty;
@@ -23,6 +22,7 @@ import io.quorate.wal.log.ReplicaProblem;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What a node reports about its replica of a shard.

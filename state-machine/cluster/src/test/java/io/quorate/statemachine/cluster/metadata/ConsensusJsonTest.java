@@ -3,14 +3,14 @@ package io.quorate.statemachine.cluster.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Pins the stored bytes of a shard's record. They are compared when it is changed, so they must be written exactly as they were read. */
 class ConsensusJsonTest {
@@ -20,7 +20,7 @@ class ConsensusJsonTest {
             "peers":[{"id":"n1.b830728f4789fdb3","address":"127.0.0.1:7431","role":"VOTER"}]%s}}""";
 
     private static ShardRecord read(String stored) throws IOException {
-        return ShardRecord.read((ObjectNode) new ObjectMapper().readTree(stored));
+        return ShardRecord.read((ObjectNode) Json.MAPPER.readTree(stored));
     }
 
     private static void assertStoredAs(String fields, Consensus consensus) throws IOException {

@@ -3,7 +3,6 @@ package io.quorate.statemachine.cluster.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.service.AdminException;
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class ReachedNodeRetryTest {
     private static final Duration LONG = Duration.ofMinutes(1);

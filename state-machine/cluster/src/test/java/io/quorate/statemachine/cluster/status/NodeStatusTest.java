@@ -2,30 +2,29 @@ package io.quorate.statemachine.cluster.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Pins the JSON of the status reply. The fixture is the reply of a 0.2 node with a gossip shard and the metadata shard. */
 class NodeStatusTest {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private final ObjectNode reply;
 
     NodeStatusTest() throws IOException {
         try (InputStream in = NodeStatusTest.class.getResourceAsStream("status-0.2.json")) {
-            reply = (ObjectNode) JSON.readTree(in);
+            reply = (ObjectNode) Json.MAPPER.readTree(in);
         }
     }
 
     private NodeStatus rewritten() throws IOException {
         NodeStatus status = AdminJson.read(reply, NodeStatus.class);
         reply.withObject("/shards/0").putNull("fork"); // 0.2 left it out for gossip, and reads both alike
-        assertThat(JSON.readTree(AdminJson.write(status).toString())).isEqualTo(reply);
+        assertThat(Json.MAPPER.readTree(AdminJson.write(status).toString())).isEqualTo(reply);
         return status;
     }
 
@@ -39,13 +38,13 @@ class NodeStatusTest {
 
     @Test
     void theFieldsThatAreUsuallyAbsentKeepTheirNames() throws IOException {
-        reply.setAll((ObjectNode) JSON.readTree("""
+        reply.setAll((ObjectNode) Json.MAPPER.readTree("""
                 {"dismissed": "a", "problem": "b", "unopened": {"s": "c"}, "others": ["h:1"], "metadataGeneration": 2,
                  "lowestGenerations": {"meta": 2}, "stale": ["d"], "lapses": [{"shard": "s", "kind": "archive", "text": "e"}],
                  "accessProblem": "f", "metadata": {"generation": 1, "lsn": 2, "nodes": [], "shards": [], "policy": {"enabled": true}},
                  "setAside": [{"id": "s-0000000a", "node": "n1", "lastLsn": 1, "reason": "g", "unread": "",
                    "shard": {"name": "s", "generation": 1, "engine": "raft", "application": "kv"}}]}"""));
-        reply.withObject("/shards/1").setAll((ObjectNode) JSON.readTree("""
+        reply.withObject("/shards/1").setAll((ObjectNode) Json.MAPPER.readTree("""
                 {"stripes": "raid1:2", "guarded": true, "fenced": false, "standby": true, "fork": 0, "superseded": true, "leader": null,
                  "stripeParts": 4, "missingStripeParts": 1, "address": "h:1", "problem": "h",
                  "slots": [{"name": "a", "condition": "active", "confirmed": 1, "lagEntries": 2, "heldBytes": 3, "maxBytes": 4}]}"""));

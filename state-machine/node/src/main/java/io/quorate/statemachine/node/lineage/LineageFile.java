@@ -1,7 +1,6 @@
 package io.quorate.statemachine.node.lineage;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
 
 /**
  * The file with a node's families: the line {@code QUORATE-LINEAGE 1 CRC32C}, followed by a {@link Lineage} as JSON. Changes take effect
@@ -24,7 +24,6 @@ final class LineageFile {
 
     private static final Logger log = LoggerFactory.getLogger(LineageFile.class);
     private static final ChecksumHeader HEADER = new ChecksumHeader("QUORATE-LINEAGE 1");
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path file;
     private final LineageStore store;
@@ -59,8 +58,8 @@ final class LineageFile {
     /** @throws AdminException {@code INVALID} if the text is no JSON of that type */
     static <T> T parse(String json, Class<T> type) {
         try {
-            return AdminJson.read(JSON.readTree(json), type);
-        } catch (JsonProcessingException e) {
+            return AdminJson.read(Json.MAPPER.readTree(json), type);
+        } catch (JacksonException e) {
             throw new AdminException(
                     AdminError.INVALID, "a record of lineage is no JSON: " + e.getOriginalMessage(), e);
         }

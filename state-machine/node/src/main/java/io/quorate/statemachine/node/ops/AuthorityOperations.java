@@ -1,6 +1,5 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.client.authority.ClusterFacts;
 import io.quorate.statemachine.cluster.metadata.MetadataFacts;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /** Connects a node's {@link NodeAuthority} with its replica of the metadata. Thread-safe; calls block. */
 public final class AuthorityOperations {

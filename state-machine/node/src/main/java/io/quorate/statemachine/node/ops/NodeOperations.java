@@ -2,17 +2,12 @@ package io.quorate.statemachine.node.ops;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.access.ShardRoles;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.admin.RequestReport;
 import io.quorate.statemachine.cluster.controller.ClusterOperations;
 import io.quorate.statemachine.cluster.controller.NodeRegistry;
@@ -57,6 +52,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.Ordering;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -71,6 +67,9 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectWriter;
 
 /**
  * The operations of one node, by name. What changes something is noted in the log with the caller's name: as it was understood, on
@@ -78,12 +77,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeOperations implements AdminHandler {
     private static final Logger log = LoggerFactory.getLogger(NodeOperations.class);
-    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
-            // A table of field names would keep those of every request.
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .build());
-    /** What a control character, or one that some viewers take for a line's end, cannot leave as it is. */
-    private static final ObjectWriter ON_ONE_LINE = JSON.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
+    private static final ObjectWriter ON_ONE_LINE = Json.MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
 
     private static final int MOST_AUDITED = 4 << 10;
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
@@ -372,7 +366,7 @@ public final class NodeOperations implements AdminHandler {
                     "UNKNOWN_OPERATION", "no operation '" + operation + "' on this node; is it of an older version?"));
         }
         try {
-            JsonNode arguments = JSON.readTree(json.utf8());
+            JsonNode arguments = Json.parse(json.utf8());
             boolean operator = caller.has(AccessRole.OPERATOR);
             if (!operator) {
                 AccessRole needed = roleFor(run.operation(), arguments);
@@ -394,7 +388,7 @@ public final class NodeOperations implements AdminHandler {
             }
             return CompletableFuture.completedFuture(AdminJson.encode(
                     authority.around(operation, () -> run.handler().apply(arguments, caller))));
-        } catch (JsonProcessingException e) {
+        } catch (IOException e) {
             return CompletableFuture.failedFuture(new AdminException("INVALID", "arguments are no JSON", e));
         } catch (PermissionDeniedException e) {
             return CompletableFuture.failedFuture(
@@ -412,7 +406,7 @@ public final class NodeOperations implements AdminHandler {
 
     private AccessRole roleFor(AdminOperation<?, ?> operation, JsonNode arguments) {
         if (operation != LogOps.CHANGE_SLOT) {
-            return operation.role(arguments.path("shard").asText());
+            return operation.role(arguments.path("shard").asString(""));
         }
         LogOps.SlotChange change = AdminJson.read(arguments, LogOps.SlotChange.class);
         return change.role(name -> node
@@ -424,7 +418,7 @@ public final class NodeOperations implements AdminHandler {
                 .anyMatch(slot -> slot.name().equals(name) && !slot.target().isEmpty()));
     }
 
-    private static String audited(JsonNode arguments) throws JsonProcessingException {
+    private static String audited(JsonNode arguments) {
         String text = ON_ONE_LINE.writeValueAsString(arguments);
         return text.length() <= MOST_AUDITED
                 ? text

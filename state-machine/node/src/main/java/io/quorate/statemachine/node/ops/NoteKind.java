@@ -1,7 +1,6 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -13,6 +12,7 @@ import io.quorate.statemachine.node.ops.ProtectionLapses.EndedArchive;
 import io.quorate.statemachine.node.ops.SalvageOperations.Report;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -84,8 +84,6 @@ public record NoteKind<T extends Record>(
     public static final List<NoteKind<?>> ALL =
             List.of(LOSS, SET_ASIDE, ENDED_ARCHIVE, UNREPAIRED_CHUNK, RESTORE, OMISSIONS);
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     /** The metadata's leader. A call blocks, and fails with an {@link AdminException}. */
     public interface Leader {
         <Q, R> R call(AdminOperation<Q, R> operation, Q request);
@@ -104,9 +102,9 @@ public record NoteKind<T extends Record>(
     public Optional<T> decode(Note note) {
         try {
             return note.key().startsWith(prefix)
-                    ? Optional.of(AdminJson.read(JSON.readTree(note.json()), type))
+                    ? Optional.of(AdminJson.read(Json.parse(note.json()), type))
                     : Optional.empty();
-        } catch (JsonProcessingException | AdminException unreadable) {
+        } catch (IOException | AdminException unreadable) {
             return Optional.empty();
         }
     }

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
@@ -12,6 +11,7 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.topology.ShardId;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Decides which admin operations a role on a single shard opens: those that read its data, those that other clusters call, and those listed here. All others need the

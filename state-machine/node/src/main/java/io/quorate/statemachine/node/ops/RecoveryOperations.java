@@ -2,10 +2,9 @@ package io.quorate.statemachine.node.ops;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.authority.ClusterFacts;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -42,11 +41,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Serves the {@link RecoveryProtocol}. Every node does, because the need for it cannot be foreseen. */
 public final class RecoveryOperations implements NodeModule {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     @FunctionalInterface
     private interface Handler<Q, R> {
         R run(Q request) throws IOException;
@@ -125,7 +123,7 @@ public final class RecoveryOperations implements NodeModule {
     }
 
     private RecoveryIntent intent() throws IOException {
-        return AdminJson.read(JSON.readTree(replicas.file().plan()), RecoveryIntent.class);
+        return AdminJson.read(Json.parse(replicas.file().plan()), RecoveryIntent.class);
     }
 
     private NodeInventory inventory(RecoveryProtocol.Survey request) throws IOException {

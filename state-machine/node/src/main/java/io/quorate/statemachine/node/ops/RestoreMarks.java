@@ -1,6 +1,5 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Keeps the progress of restores in the metadata, on its leader, and reports those that are unfinished. Thread-safe and blocking. */
 final class RestoreMarks {

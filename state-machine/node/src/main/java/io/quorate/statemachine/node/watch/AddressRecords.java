@@ -1,7 +1,5 @@
 package io.quorate.statemachine.node.watch;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.RosterJson;
@@ -21,6 +19,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * On the metadata shard's leader, writes the address book's addresses into the metadata, and has the book's exchange include all
@@ -95,11 +95,11 @@ public final class AddressRecords {
             ObjectNode after = before.deepCopy();
             for (JsonNode peer : after.findParents("address")) {
                 if (peer.has(idField)) {
-                    PeerId id = PeerId.parse(peer.path(idField).asText());
+                    PeerId id = PeerId.parse(peer.path(idField).asString(""));
                     ((ObjectNode) peer)
                             .put(
                                     "address",
-                                    book.addressOf(id, peer.path("address").asText()));
+                                    book.addressOf(id, peer.path("address").asString("")));
                 }
             }
             if (!after.equals(before)) {

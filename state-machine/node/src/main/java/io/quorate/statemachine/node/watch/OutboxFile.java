@@ -1,7 +1,6 @@
 package io.quorate.statemachine.node.watch;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.node.ops.NoteBoard.Note;
@@ -110,7 +109,7 @@ public final class OutboxFile {
         requireVersion(NAME, lines.group(1));
         try {
             return Optional.of(bind(lines.group(2), Entries.class).entries());
-        } catch (JsonProcessingException | AdminException damaged) {
+        } catch (IOException | AdminException damaged) {
             return Optional.empty();
         }
     }
@@ -135,17 +134,18 @@ public final class OutboxFile {
         if (content.isEmpty()) {
             return List.of();
         }
+        Losses stored;
         try {
-            Losses stored = bind(content.get().utf8(), Losses.class);
-            requireVersion(LOSSES, Integer.toString(stored.version()));
-            return stored.losses();
-        } catch (JsonProcessingException | AdminException e) {
+            stored = bind(content.get().utf8(), Losses.class);
+        } catch (IOException | AdminException e) {
             throw new IOException(
                     directory.resolve(LOSSES)
                             + " is damaged; it named shards that may have lost writes, so read it, and then delete it: "
                             + e.getMessage(),
                     e);
         }
+        requireVersion(LOSSES, Integer.toString(stored.version()));
+        return stored.losses();
     }
 
     private void requireVersion(String name, String version) throws IOException {
@@ -155,8 +155,8 @@ public final class OutboxFile {
         }
     }
 
-    private static <T> T bind(String json, Class<T> type) throws JsonProcessingException {
-        return AdminJson.read(new ObjectMapper().readTree(json), type);
+    private static <T> T bind(String json, Class<T> type) throws IOException {
+        return AdminJson.read(Json.parse(json), type);
     }
 
     private static String checksum(Bytes bytes) {

@@ -3,7 +3,6 @@ package io.quorate.statemachine.cluster.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.client.authority.ClusterFacts;
 import io.quorate.statemachine.client.net.LoopbackPorts;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
@@ -41,6 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The list of nodes, on a metadata shard of one node. */
 @Tag("integration")

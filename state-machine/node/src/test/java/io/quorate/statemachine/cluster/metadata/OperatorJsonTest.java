@@ -3,11 +3,7 @@ package io.quorate.statemachine.cluster.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.SkipOps;
@@ -35,6 +31,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What operators and nodes send one another is read, or refused as INVALID: no other failure comes of any document. */
 class OperatorJsonTest {
@@ -128,7 +128,7 @@ class OperatorJsonTest {
                 "7")) {
             assertThatExceptionOfType(AdminException.class)
                     .as(invalid)
-                    .isThrownBy(() -> DescriptorJson.readRange(new ObjectMapper().readTree(invalid)))
+                    .isThrownBy(() -> DescriptorJson.readRange(Json.MAPPER.readTree(invalid)))
                     .satisfies(refused -> assertThat(refused.error()).isEqualTo("INVALID"));
         }
     }
@@ -159,7 +159,7 @@ class OperatorJsonTest {
         JsonNode container = containers.get(random.nextInt(containers.size()));
         if (container instanceof ObjectNode object) {
             List<String> names = new ArrayList<>();
-            object.fieldNames().forEachRemaining(names::add);
+            object.propertyNames().forEach(names::add);
             String name = names.get(random.nextInt(names.size()));
             if (random.nextInt(4) == 0) {
                 object.remove(name);
@@ -172,7 +172,7 @@ class OperatorJsonTest {
     }
 
     private static void collect(JsonNode node, List<JsonNode> containers) {
-        if (node.isContainerNode() && !node.isEmpty()) {
+        if (node.isContainer() && !node.isEmpty()) {
             containers.add(node);
             node.forEach(child -> collect(child, containers));
         }
@@ -186,9 +186,9 @@ class OperatorJsonTest {
             case 3 -> JSON.numberNode(-1);
             case 4 -> JSON.numberNode(0);
             case 5 -> JSON.numberNode(1e300);
-            case 6 -> JSON.textNode("");
-            case 7 -> JSON.textNode("no such thing");
-            case 8 -> JSON.textNode(Long.toString(random.nextLong()));
+            case 6 -> JSON.stringNode("");
+            case 7 -> JSON.stringNode("no such thing");
+            case 8 -> JSON.stringNode(Long.toString(random.nextLong()));
             case 9 -> JSON.arrayNode().add("x").add(7);
             default -> JSON.objectNode().put("x", "y");
         };

@@ -1,9 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
@@ -28,6 +25,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What a node remembers of a shard that it serves: one text file {@code shards/NAME.shard}, replaced atomically.
@@ -69,7 +68,6 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
     private static final ChecksumHeader HEADER_WITH_ENGINE = new ChecksumHeader("QUORATE-SHARD 2");
     private static final Pattern NEWER = Pattern.compile("QUORATE-SHARD ([3-9]|\\d{2,4}) ");
     static final String SUFFIX = ".shard";
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Returns true if the replica has begun and is not being removed. */
     boolean isStored() {
@@ -99,7 +97,7 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
     }
 
     private String encode() {
-        ObjectNode node = JSON.createObjectNode();
+        ObjectNode node = Json.MAPPER.createObjectNode();
         node.put("state", state.name());
         node.put("cluster", descriptor.cluster().toString());
         node.put("shard", descriptor.shard().value());
@@ -169,8 +167,8 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
                 .orElseThrow(() ->
                         new CorruptFormatException(file + " is damaged: its checksum is not that of its content"));
         try {
-            return decode(JSON.readTree(body));
-        } catch (JsonProcessingException | IllegalArgumentException e) {
+            return decode(Json.parse(body));
+        } catch (IOException | IllegalArgumentException e) {
             throw new CorruptFormatException(
                     file + " cannot be understood: " + e.getMessage(),
                     new UnsupportedVersionException("the file is intact").initCause(e));
@@ -181,23 +179,23 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
         List<Peer> peers = new ArrayList<>();
         for (JsonNode peer : node.path("peers")) {
             peers.add(new Peer(
-                    PeerId.parse(peer.path("id").asText()),
-                    peer.path("address").asText(),
-                    Role.valueOf(peer.path("role").asText())));
+                    PeerId.parse(peer.path("id").asString("")),
+                    peer.path("address").asString(""),
+                    Role.valueOf(peer.path("role").asString(""))));
         }
         ShardDescriptor descriptor = new ShardDescriptor(
-                ClusterId.parse(node.path("cluster").asText()),
-                new ShardId(node.path("shard").asText()),
-                new Generation(node.path("generation").asLong()),
-                node.path("application").asText(),
+                ClusterId.parse(node.path("cluster").asString("")),
+                new ShardId(node.path("shard").asString("")),
+                new Generation(node.path("generation").asLong(0)),
+                node.path("application").asString(""),
                 node.path("applyVersion").asInt(1),
-                node.path("standby").asBoolean(),
+                node.path("standby").asBoolean(false),
                 peers,
                 node.has("consensus") ? decodeConsensus(node.get("consensus")) : Consensus.RAFT);
         return new ShardFile(
                 descriptor,
-                State.valueOf(node.path("state").asText()),
-                node.path("founds").asBoolean(),
+                State.valueOf(node.path("state").asString("")),
+                node.path("founds").asBoolean(false),
                 node.has("memory") ? Optional.of(decodeMemory(node.get("memory"))) : Optional.empty());
     }
 
@@ -206,15 +204,15 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
         node.path("options")
                 .properties()
                 .forEach(
-                        option -> options.put(option.getKey(), option.getValue().asText()));
-        return new Consensus(node.path("engine").asText(), options);
+                        option -> options.put(option.getKey(), option.getValue().asString("")));
+        return new Consensus(node.path("engine").asString(""), options);
     }
 
     private static PastVotes decodeMemory(JsonNode node) {
         return new PastVotes(
-                node.path("term").asLong(),
-                node.path("votedFor").asText(),
-                node.path("lastTerm").asLong(),
-                node.path("lastIndex").asLong());
+                node.path("term").asLong(0),
+                node.path("votedFor").asString(""),
+                node.path("lastTerm").asLong(0),
+                node.path("lastIndex").asLong(0));
     }
 }

@@ -1,7 +1,5 @@
 package io.quorate.statemachine.shard.salvage;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.io.IOException;
@@ -9,6 +7,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Writes keys and entries as lines of JSON. Bytes that are not UTF-8 are in Base64, in a field whose name ends in {@code Base64}. */
 record SalvageLines(OutputStream out) {

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.salvage;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.statemachine.store.replica.HeldWrites;
 import io.quorate.wal.codec.Decoder;
@@ -46,7 +46,6 @@ public final class SetAsideDirectory {
     private static final String DETACHED = "detached";
     private static final String MANIFEST = "REPLICA";
     private static final String MAGIC = "QUORATE-SET-ASIDE 1\n";
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** @param contacts the addresses of the nodes that this one knew, where it reports the replica even if it serves nothing */
     public record Manifest(SetAsideReplica replica, List<String> contacts) {
@@ -71,7 +70,7 @@ public final class SetAsideDirectory {
     }
 
     void publish(Path staging, Manifest manifest) throws IOException {
-        Files.writeString(staging.resolve(MANIFEST), MAGIC + JSON.writeValueAsString(manifest) + "\n");
+        Files.writeString(staging.resolve(MANIFEST), MAGIC + Json.MAPPER.writeValueAsString(manifest) + "\n");
         DurableFiles.syncTree(staging);
         DurableFiles.move(staging, pathOf(manifest.replica().id()));
     }
@@ -160,7 +159,7 @@ public final class SetAsideDirectory {
         if (!text.startsWith(MAGIC)) {
             throw new IOException(file + " is damaged, or was written by a newer build");
         }
-        Manifest manifest = JSON.readValue(text.substring(MAGIC.length()), Manifest.class);
+        Manifest manifest = Json.parse(text.substring(MAGIC.length()), Manifest.class);
         if (!manifest.replica().id().equals(id)) {
             throw new IOException(file + " describes " + manifest.replica().id() + "; give the directory that name");
         }

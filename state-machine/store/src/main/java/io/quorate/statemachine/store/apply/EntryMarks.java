@@ -1,9 +1,6 @@
 package io.quorate.statemachine.store.apply;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.store.apply.SkipMark.State;
 import io.quorate.statemachine.store.replica.EntryHeldException;
 import io.quorate.statemachine.store.replica.EntryVerdicts;
@@ -22,6 +19,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What this replica was told about single entries of its shard: durable before it is answered, since what a replica promised must
@@ -36,7 +35,6 @@ import java.util.TreeMap;
  */
 public final class EntryMarks implements EntryVerdicts {
     private static final ChecksumHeader HEADER = new ChecksumHeader("QUORATE-MARKS 1");
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path file;
     private volatile Map<Long, SkipMark> marks;
@@ -126,7 +124,7 @@ public final class EntryMarks implements EntryVerdicts {
     }
 
     private void write(Map<Long, SkipMark> changed) throws IOException {
-        ObjectNode root = JSON.createObjectNode();
+        ObjectNode root = Json.MAPPER.createObjectNode();
         root.putArray("marks");
         for (SkipMark mark : changed.values()) {
             root.withArray("/marks")
@@ -150,17 +148,17 @@ public final class EntryMarks implements EntryVerdicts {
                         + " is damaged: its checksum is not that of its content; rebuild this peer from the others"));
         Map<Long, SkipMark> found = new TreeMap<>();
         try {
-            JsonNode list = JSON.readTree(body).path("marks");
+            JsonNode list = Json.parse(body).path("marks");
             if (!list.isArray()) {
                 throw new IllegalArgumentException("no list of marks");
             }
             for (JsonNode mark : list) {
-                long lsn = mark.path("lsn").asLong();
-                int checksum = Integer.parseUnsignedInt(mark.path("checksum").asText(), 16);
-                State state = State.valueOf(mark.path("state").asText());
-                found.put(lsn, new SkipMark(new Lsn(lsn), mark.path("attempt").asInt(), state, checksum));
+                long lsn = mark.path("lsn").asLong(0);
+                int checksum = Integer.parseUnsignedInt(mark.path("checksum").asString(""), 16);
+                State state = State.valueOf(mark.path("state").asString(""));
+                found.put(lsn, new SkipMark(new Lsn(lsn), mark.path("attempt").asInt(0), state, checksum));
             }
-        } catch (JsonProcessingException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException e) {
             throw new CorruptFormatException(file + " cannot be understood: " + e.getMessage(), e);
         }
         return found;

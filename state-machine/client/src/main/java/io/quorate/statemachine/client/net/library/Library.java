@@ -16,13 +16,12 @@ import java.util.stream.IntStream;
  */
 public enum Library {
     JACKSON(
-            "com.fasterxml.jackson.core",
-            "2.15.0",
+            "tools.jackson.core",
+            "3.1.9",
             "jackson-databind",
             Map.of(
-                    "jackson-databind", "com.fasterxml.jackson.databind.ObjectMapper",
-                    "jackson-core", "com.fasterxml.jackson.core.JsonParser",
-                    "jackson-annotations", "com.fasterxml.jackson.annotation.JsonProperty")),
+                    "jackson-databind", "tools.jackson.databind.ObjectMapper",
+                    "jackson-core", "tools.jackson.core.JsonParser")),
     METRICS(
             "io.dropwizard.metrics",
             "4.0.2",
@@ -48,6 +47,8 @@ public enum Library {
             "ratis-thirdparty-misc",
             Map.of("ratis-thirdparty-misc", "org.apache.ratis.thirdparty.io.grpc.Status"));
 
+    private static final String ANNOTATIONS_GROUP = "com.fasterxml.jackson.core";
+    private static final String ANNOTATIONS = "jackson-annotations";
     private static final Pattern NUMBERS = Pattern.compile("(\\d{1,9})(?:\\.(\\d{1,9}))?(?:\\.(\\d{1,9}))?");
     private static final Map<Library, Optional<String>> REFUSALS = new ConcurrentHashMap<>();
 
@@ -101,7 +102,11 @@ public enum Library {
             Map<String, String> versions = new TreeMap<>();
             classes.forEach((artifact, type) ->
                     JarVersions.of(group, artifact, type).ifPresent(version -> versions.put(artifact, version)));
-            return refusalOf(versions);
+            Optional<String> annotations = this == JACKSON
+                    ? JarVersions.of(ANNOTATIONS_GROUP, ANNOTATIONS, "com.fasterxml.jackson.annotation.JsonProperty")
+                    : Optional.empty();
+            String leading = versions.getOrDefault(main, minimum);
+            return refusalOf(versions).or(() -> annotations.flatMap(version -> refusalOfAnnotations(version, leading)));
         });
     }
 
@@ -119,6 +124,17 @@ public enum Library {
             }
         }
         return Optional.empty();
+    }
+
+    /** Jackson 3.n shares its annotations with Jackson 2, and needs their version 2.(20 + n). */
+    static Optional<String> refusalOfAnnotations(String version, String databind) {
+        Matcher numbers = NUMBERS.matcher(databind);
+        String needed = "2." + (20 + (numbers.lookingAt() ? first(numbers, 2)[1] : 0));
+        return isOlder(version, needed, 2)
+                ? Optional.of("the class path has " + ANNOTATIONS_GROUP + ":" + ANNOTATIONS + " " + version
+                        + ", but jackson-databind " + databind + " needs " + needed
+                        + " or newer; raise its version in your build")
+                : Optional.empty();
     }
 
     /** Compares the first numbers of two versions. A version that begins with no number is never older. */

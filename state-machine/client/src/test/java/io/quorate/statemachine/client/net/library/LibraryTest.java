@@ -30,13 +30,22 @@ class LibraryTest {
     @Test
     void aJarMustNotBeOlderThanTheOneThatUsesIt() {
         assertThat(Library.JACKSON
-                        .refusalOf(Map.of("jackson-databind", "2.22.4", "jackson-core", "2.16.1"))
+                        .refusalOf(Map.of("jackson-databind", "3.3.1", "jackson-core", "3.1.9"))
                         .orElseThrow())
-                .contains("jackson-core 2.16.1", "jackson-databind 2.22.4");
-        assertThat(Library.JACKSON.refusalOf(Map.of("jackson-databind", "2.22.4", "jackson-annotations", "2.22")))
+                .contains("jackson-core 3.1.9", "jackson-databind 3.3.1");
+        assertThat(Library.JACKSON.refusalOf(Map.of("jackson-databind", "3.3.1", "jackson-core", "3.3.0")))
                 .isEmpty();
-        assertThat(Library.JACKSON.refusalOf(Map.of("jackson-databind", "2.15.4", "jackson-core", "2.22.4")))
+        assertThat(Library.JACKSON.refusalOf(Map.of("jackson-databind", "3.1.9", "jackson-core", "3.3.1")))
                 .isEmpty();
+    }
+
+    @Test
+    void jacksonNeedsTheAnnotationsOfItsMinorVersion() {
+        assertThat(Library.refusalOfAnnotations("2.19.0", "3.3.1").orElseThrow())
+                .contains("com.fasterxml.jackson.core:jackson-annotations 2.19.0", "3.3.1 needs 2.23 or newer");
+        assertThat(Library.refusalOfAnnotations("2.22", "3.3.1")).isPresent();
+        assertThat(Library.refusalOfAnnotations("2.23", "3.3.1")).isEmpty();
+        assertThat(Library.refusalOfAnnotations("2.21", "3.1.9")).isEmpty();
     }
 
     @Test

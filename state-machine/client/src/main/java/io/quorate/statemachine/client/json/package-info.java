@@ -1,0 +1,2 @@
+/** Jackson's settings for all modules. */
+package io.quorate.statemachine.client.json;
