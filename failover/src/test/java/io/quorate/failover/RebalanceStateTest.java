@@ -8,7 +8,7 @@ import io.quorate.failover.plan.FailoverDecision.Outcome;
 import io.quorate.failover.plan.RebalanceForecast;
 import io.quorate.failover.plan.RebalanceOrder;
 import io.quorate.failover.plan.ReplicaMove;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;

@@ -13,7 +13,7 @@ import io.quorate.failover.procedure.calls.PolicyCalls;
 import io.quorate.server.support.SupportOps;
 import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.admin.RequestReport;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;

@@ -24,7 +24,7 @@ import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 import io.quorate.statemachine.client.concurrent.PeriodicWork;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.status.LeaderChoice;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.wal.apply.SessionLimits;

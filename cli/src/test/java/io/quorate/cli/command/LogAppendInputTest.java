@@ -55,7 +55,7 @@ class LogAppendInputTest {
     private static List<String> entries(String shard) throws IOException {
         return LocalCluster.ONE_OBJECT
                 .readTree(nodes.run("log tail " + shard + " --json"))
-                .findValuesAsText("entry");
+                .findValuesAsString("entry");
     }
 
     private static CommandRun resume(String shard, byte[] input, String... options) {

@@ -68,7 +68,7 @@ class StoppedWritesTest {
 
     /** Runs the commands of the shard's finding, as far as a program may, until it is gone. */
     private void followStatus(ShardId shard) throws IOException {
-        assertThat(nodes.json(ExitCode.PARTLY, "status").findValuesAsText("code"))
+        assertThat(nodes.json(ExitCode.PARTLY, "status").findValuesAsString("code"))
                 .contains("handover_unfinished");
         for (NextAction action : unfinished(shard).orElseThrow().actions()) {
             if (action.kind() == NextAction.Kind.INSPECT || unfinished(shard).isEmpty()) {

@@ -3,7 +3,7 @@ package io.quorate.server.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.json.Json;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.PeerId;

@@ -7,7 +7,7 @@ import io.quorate.server.support.DebugBundle;
 import io.quorate.server.support.LogLevel;
 import io.quorate.server.support.LogLevels;
 import io.quorate.server.support.NodeGap;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.topology.NodeId;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -18,7 +18,7 @@ import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigProblem;
 import io.quorate.cli.yaml.YamlFile;
 import io.quorate.server.net.PortInUseException;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.cluster.protocol.MissingApplicationException;
 import io.quorate.statemachine.node.NodeModules;

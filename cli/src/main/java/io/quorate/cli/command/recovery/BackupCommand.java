@@ -19,7 +19,7 @@ import io.quorate.failover.backup.BackupResult;
 import io.quorate.failover.backup.Backups;
 import io.quorate.failover.backup.ClusterPlaces;
 import io.quorate.failover.backup.RestoreOptions;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.quorate.cli.command.support;
 
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.TypedAdmin;
 import java.util.function.Function;

@@ -2,7 +2,7 @@ package io.quorate.cli.command.support;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.statemachine.cluster.admin.RouteShards;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;

@@ -2,9 +2,9 @@ package io.quorate.failover.backup;
 
 import io.quorate.failover.procedure.calls.StoredPolicy;
 import io.quorate.statemachine.client.json.Json;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.node.lineage.SavedFamily;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardDescriptor;

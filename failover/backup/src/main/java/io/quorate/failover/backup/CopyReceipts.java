@@ -3,7 +3,7 @@ package io.quorate.failover.backup;
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.failover.backup.ShardInventory.Source;
 import io.quorate.statemachine.client.json.Json;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.ArchiveDamagedException;
 import io.quorate.wal.codec.Decoder;

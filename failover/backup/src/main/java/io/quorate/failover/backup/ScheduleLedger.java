@@ -1,6 +1,6 @@
 package io.quorate.failover.backup;
 
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.failover.backup;
 import io.quorate.failover.backup.BackupManifest.SavedFile;
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.failover.backup.BackupManifest.SavedState;
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.statemachine.store.replica.LogChain;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.codec.Decoder;

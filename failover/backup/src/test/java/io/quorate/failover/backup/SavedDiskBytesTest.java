@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.failover.backup.BackupManifest.SavedState;
 import io.quorate.statemachine.client.json.Json;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package io.quorate.failover.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.json.Json;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
 import io.quorate.statemachine.cluster.protocol.LossOps;

@@ -2,7 +2,7 @@ package io.quorate.failover.procedure;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Stable;
 import java.util.Collections;

@@ -3,7 +3,7 @@ package io.quorate.failover.procedure;
 import io.quorate.failover.procedure.OperationStatus.Failure;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.OperationStatus.State;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;

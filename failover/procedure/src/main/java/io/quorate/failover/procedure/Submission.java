@@ -1,6 +1,6 @@
 package io.quorate.failover.procedure;
 
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.UUID;

@@ -2,7 +2,7 @@ package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.app.CursorKeySource;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.topology.ShardId;

@@ -4,7 +4,7 @@ import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.client.json.Json;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;

@@ -2,7 +2,7 @@ package io.quorate.statemachine.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.node.EvacuationReport.Move;
 import io.quorate.statemachine.node.EvacuationState.Begun;
 import io.quorate.statemachine.node.EvacuationState.Found;

@@ -1,7 +1,7 @@
 package io.quorate.failover.operations.rejoin;
 
 import io.quorate.failover.operations.rejoin.RejoinException.Reason;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.LogEntry;
 import java.io.BufferedOutputStream;

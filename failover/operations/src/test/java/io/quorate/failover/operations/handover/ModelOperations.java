@@ -5,7 +5,7 @@ import io.quorate.failover.procedure.Intent;
 import io.quorate.failover.procedure.IntentRules;
 import io.quorate.failover.procedure.ProcedureKind;
 import io.quorate.failover.procedure.Submission;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.node.EvacuationState;
 import io.quorate.statemachine.service.AdminException;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.quorate.failover.operations.RepairOptions;
 import io.quorate.failover.operations.repair.ClusterRepair.Kind;
 import io.quorate.failover.operations.repair.ClusterRepair.Result;
 import io.quorate.failover.operations.repair.ClusterRepair.Task;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.quorate.failover.operations.rejoin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.json.Json;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters.Vacancy;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Incarnation;

@@ -1,6 +1,6 @@
 package io.quorate.failover.procedure.calls;
 
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.topology.NodeId;
 import java.time.Duration;
 import java.util.List;

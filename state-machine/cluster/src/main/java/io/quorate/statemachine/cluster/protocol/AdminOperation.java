@@ -1,6 +1,7 @@
 package io.quorate.statemachine.cluster.protocol;
 
 import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.topology.ShardId;
 
 /** Declares an admin operation for its handler and its callers. {@link AdminJson} binds the request and the reply. */

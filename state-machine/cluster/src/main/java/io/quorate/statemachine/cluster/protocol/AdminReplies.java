@@ -1,7 +1,7 @@
 package io.quorate.statemachine.cluster.protocol;
 
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
-import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.metadata.AdminJson.OrNull;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;

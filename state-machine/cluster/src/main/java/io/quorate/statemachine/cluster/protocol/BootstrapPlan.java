@@ -1,7 +1,7 @@
 package io.quorate.statemachine.cluster.protocol;
 
 import io.quorate.statemachine.client.net.NodeAddress;
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.statemachine.route.RouteJson;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardDescriptor;

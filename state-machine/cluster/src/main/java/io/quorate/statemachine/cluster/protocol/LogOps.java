@@ -4,9 +4,9 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.change;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
 
 import io.quorate.statemachine.access.AccessRole;
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
-import io.quorate.statemachine.cluster.protocol.AdminJson.OrEmpty;
-import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.metadata.AdminJson.OrEmpty;
+import io.quorate.statemachine.cluster.metadata.AdminJson.OrNull;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.cluster.recovery;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ReplicaRoster;

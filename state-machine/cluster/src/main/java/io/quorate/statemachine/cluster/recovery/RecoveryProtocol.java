@@ -4,11 +4,11 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.change;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.metadata.AdminJson.OrEmpty;
+import io.quorate.statemachine.cluster.metadata.AdminJson.OrNull;
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
-import io.quorate.statemachine.cluster.protocol.AdminJson.OrEmpty;
-import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;

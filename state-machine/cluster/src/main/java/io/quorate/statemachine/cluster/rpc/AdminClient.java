@@ -10,7 +10,7 @@ import io.quorate.statemachine.client.net.StartingPort;
 import io.quorate.statemachine.client.wire.AdminCall;
 import io.quorate.statemachine.client.wire.AdminReply;
 import io.quorate.statemachine.client.wire.WireMessage;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.raft.NodeChannels;
 import io.quorate.statemachine.raft.TlsFiles;

@@ -2,7 +2,7 @@ package io.quorate.statemachine.cluster.status;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;

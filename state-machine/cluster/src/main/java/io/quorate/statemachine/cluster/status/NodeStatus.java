@@ -1,8 +1,8 @@
 package io.quorate.statemachine.cluster.status;
 
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
-import io.quorate.statemachine.cluster.protocol.AdminJson.OrEmpty;
-import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.metadata.AdminJson.OrEmpty;
+import io.quorate.statemachine.cluster.metadata.AdminJson.OrNull;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.cluster.status;
 
-import io.quorate.statemachine.cluster.protocol.AdminJson;
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
-import io.quorate.statemachine.cluster.protocol.AdminJson.OrEmpty;
-import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.metadata.AdminJson.OrEmpty;
+import io.quorate.statemachine.cluster.metadata.AdminJson.OrNull;
 import io.quorate.statemachine.cluster.protocol.AdminReplies;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.cluster.status;
 
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.cluster.verdict;
 
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.status.NextAction;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.quorate.statemachine.cluster.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.protocol.VersionNeed.Holder;
 import io.quorate.topology.ShardId;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.quorate.statemachine.cluster.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.json.Json;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,7 +2,7 @@ package io.quorate.statemachine.cluster.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.status.ReportedFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.node.lineage;
 
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.statemachine.node.lineage.core.Family;
 import io.quorate.statemachine.node.lineage.core.Side;
 import io.quorate.statemachine.service.AdminException;

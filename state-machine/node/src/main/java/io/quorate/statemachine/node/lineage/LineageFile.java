@@ -1,7 +1,7 @@
 package io.quorate.statemachine.node.lineage;
 
 import io.quorate.statemachine.client.json.Json;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.io.ChecksumHeader;

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

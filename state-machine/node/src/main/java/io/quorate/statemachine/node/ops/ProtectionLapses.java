@@ -5,7 +5,7 @@ import static io.quorate.statemachine.cluster.status.NextAction.giveUp;
 import static io.quorate.statemachine.cluster.status.NextAction.inspect;
 import static io.quorate.statemachine.cluster.status.NextAction.run;
 
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.node.watch;
 
 import io.quorate.statemachine.client.json.Json;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.node.ops.NoteBoard.Note;
 import io.quorate.statemachine.node.ops.NoteKind;
 import io.quorate.statemachine.service.AdminException;

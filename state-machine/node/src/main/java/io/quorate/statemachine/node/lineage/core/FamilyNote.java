@@ -1,6 +1,6 @@
 package io.quorate.statemachine.node.lineage.core;
 
-import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import java.util.Collections;

@@ -1,10 +1,11 @@
-package io.quorate.statemachine.cluster.protocol;
+package io.quorate.statemachine.cluster.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.quorate.statemachine.client.json.Json;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;

@@ -1,4 +1,4 @@
-package io.quorate.statemachine.cluster.protocol;
+package io.quorate.statemachine.cluster.metadata;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
@@ -36,7 +36,8 @@ import tools.jackson.databind.type.LogicalType;
 import tools.jackson.databind.util.NameTransformer;
 
 /**
- * Binds the records of the admin protocol to JSON. Unknown fields are ignored. An absent or null field reads as zero, false, an empty
+ * Binds the records of the metadata and of the admin protocol to JSON.
+ * Unknown fields are ignored. An absent or null field reads as zero, false, an empty
  * collection or an empty {@link Optional}; a field of any other type is required. An empty {@code Optional} is not written.
  */
 public final class AdminJson {

@@ -1,4 +1,4 @@
-package io.quorate.statemachine.cluster.protocol;
+package io.quorate.statemachine.cluster.metadata;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.quorate.topology.Peer;

@@ -1,12 +1,7 @@
-package io.quorate.statemachine.cluster.protocol;
+package io.quorate.statemachine.cluster.metadata;
 
 import io.quorate.statemachine.client.authority.ClusterFacts;
 import io.quorate.statemachine.client.authority.FactsCodec;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.metadata.NodeRecord;
-import io.quorate.statemachine.cluster.metadata.RosterJson;
-import io.quorate.statemachine.cluster.metadata.ShardRecord;
-import io.quorate.statemachine.cluster.metadata.SkipRecord;
 import io.quorate.statemachine.route.RouteJson;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
