@@ -144,9 +144,9 @@ record CallerTrials(LocalCluster nodes, TrialCredentials credentials, ShardId sh
         assertThat(callersInTheLogFor(VersionSupport.SERVICES))
                 .contains("writer", "operator")
                 .doesNotContain("root");
-        assertThat(callersInTheLogFor(VersionSupport.OUTCOMES)).isEmpty();
-        assertThat(askAsNode(Hello.CALLERS, forged)).contains("root");
-        assertThat(askAsNode(Hello.OLDEST, forged)).contains("anonymous");
+        assertThatThrownBy(() -> callersInTheLogFor(VersionSupport.OUTCOMES))
+                .hasMessageContaining("this reader of the log runs a release before Quorate 0.9; upgrade");
+        assertThat(askAsNode(Hello.OLDEST, forged)).contains("root");
     }
 
     private List<String> callersInTheLogFor(int featureLevelOfReader) {

@@ -53,7 +53,7 @@ final class NodePoller {
         };
     }
 
-    /** An older node refuses a poll just as a wiped or removed one does. Their {@code hello} tells them apart. */
+    /** A node without failover refuses a poll just as a wiped or removed one does. Their {@code hello} tells them apart. */
     private PollResult greet(HealthDetector.Poll poll) {
         NodeOps.Hello hello = admin.call(poll.address(), NodeOps.HELLO, AdminOperation.EMPTY, poll.timeout());
         if (!hello.peer().equals(poll.peer())) {

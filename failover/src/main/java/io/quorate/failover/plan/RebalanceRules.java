@@ -122,7 +122,7 @@ final class RebalanceRules {
                 .filter(reported -> round.health.stateOf(peer) != Health.FAILED);
         boolean exempt = isExempt(node);
         if (!exempt && space.isEmpty()) {
-            obstacles.add("node " + peer.node() + " has failed, does not answer, or runs an earlier release");
+            obstacles.add("node " + peer.node() + " has failed or does not answer");
         } else if (!exempt && round.isHealthy(peer) && round.ledger.stale().containsKey(peer)) {
             obstacles.add("node " + peer.node() + " has yet to delete its former replicas of "
                     + round.ledger.stale().get(peer));

@@ -27,8 +27,7 @@ import java.nio.ByteBuffer;
  * u32   CRC32C of all before
  * </pre>
  *
- * <p>A status carries each awaited replica inside its {@code accepted} vector, as the sequence number 2^60 plus the deadline. Release 0.2
- * reads that as writes which have yet to arrive, and so keeps its tombstones too.
+ * <p>A status carries each awaited replica inside its {@code accepted} vector, as the sequence number 2^60 plus the deadline.
  */
 public final class ReplicationCodec {
     /** The longest packet. */

@@ -29,7 +29,7 @@ import java.util.UUID;
  * </pre>
  *
  * <p>A ping's {@link NodeLoad}, unless it is {@link NodeLoad#NONE}, is the first item of the list: a probe for the group 0, whose ballot is (0,
- * slowdown, 0) and whose number is the wait in the queue. Release 0.5 and earlier drop it, as they do any message for an unknown group.
+ * slowdown, 0) and whose number is the wait in the queue.
  */
 public final class PacketCodec {
     /** The longest packet. */

@@ -80,7 +80,6 @@ final class ApiErrors {
                                 .withValuesMarked()
                                 .orElse(message));
             case NO_TABLES -> new HttpProblem(409, "WRONG_APPLICATION", message);
-            case OLD_RELEASE -> new HttpProblem(501, "UNSUPPORTED", message);
             case UNREADABLE_RESULT -> HttpProblem.indeterminate(500, "FAILED", message);
         };
     }

@@ -123,7 +123,7 @@ final class TopologySurvey implements AutoCloseable {
                                 policy,
                                 answers,
                                 shared.map(TopologyView::standbys).orElse(List.of()),
-                                metadata.flatMap(MetadataCopy::routes))
+                                metadata.map(MetadataCopy::routes))
                         .assemble(node.cluster(), node.self().node(), failover, history, operations));
             } catch (RejectedExecutionException closed) {
                 throw ClusterGateway.notServing();

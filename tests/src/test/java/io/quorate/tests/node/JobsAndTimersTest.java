@@ -13,8 +13,6 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
-import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.ship.ArchiveRestore.Until;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.client.KvClient;
@@ -279,7 +277,7 @@ class JobsAndTimersTest {
     }
 
     @Test
-    void expiriesReachMirrorsAndOlderReadersAndGossipRefusesThem() throws IOException {
+    void expiriesReachMirrorsAndGossipRefusesThem() throws IOException {
         try (LocalCluster nodes = LocalCluster.embedded(directory, name -> new Alarms())) {
             nodes.start("n1");
             try (ClusterAdmin admin = nodes.admin();
@@ -302,27 +300,8 @@ class JobsAndTimersTest {
                 assertThat(mirrored.get(LASTING)).isPresent();
                 assertThat(mirrored.get(KEY)).isEmpty();
 
-                assertOlderReaderUnderstands(nodes.address("n1"));
                 assertGossipRefuses(nodes, admin, client);
             }
-        }
-    }
-
-    private static void assertOlderReaderUnderstands(String address) {
-        try (AdminClient older = new AdminClient(Optional.empty())) {
-            List<LogRecord> records = older
-                    .call(
-                            address,
-                            LogOps.TAIL,
-                            new LogOps.Tail(SHARD, new Lsn(1), Optional.empty(), 0, 0),
-                            LocalCluster.TIMEOUT)
-                    .entries()
-                    .stream()
-                    .map(entry -> LogRecord.decode(entry.record(), 0))
-                    .toList();
-            assertThat(records).hasSize(3).noneMatch(LogRecord::isConditional);
-            assertThat(records.get(0).payload())
-                    .isEqualTo(KvCommand.put(LASTING, KEY).encode());
         }
     }
 

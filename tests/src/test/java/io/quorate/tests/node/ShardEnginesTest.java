@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -15,7 +14,6 @@ import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
-import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.plan.Step;
 import io.quorate.topology.plan.Topology;
@@ -135,20 +133,13 @@ class ShardEnginesTest {
         assertThat(admin.find(planned).consensus()).isEqualTo(SOLO);
     }
 
-    /** Such a command drops the engine from the descriptor that it sends. */
     @Test
-    void aCommandOfTheFirstReleaseCannotAddAPeerAndItsReplicaIsReplaced() {
+    void aPeerIsNotAddedByACallThatNamesNoEngine() {
         ShardId shard = new ShardId("stray");
         Consensus paxos = Consensus.of("paxos");
         admin.typed().createShard(shard, "kv", List.of(N1), 1, paxos);
-        ShardDescriptor real = admin.find(shard);
         Peer peer = new Peer(nodes.node("n2").identity().peer(), nodes.address("n2"), Role.OBSERVER);
         try (AdminClient raw = new AdminClient(Optional.empty())) {
-            raw.call(
-                    peer.address(),
-                    ShardOps.OPEN,
-                    ShardOps.Open.of(real.withConsensus(Consensus.RAFT), false),
-                    LocalCluster.TIMEOUT);
             ObjectNode put = DescriptorJson.object().put("shard", shard.value());
             put.set("peer", DescriptorJson.write(peer));
             assertRefused(

@@ -271,7 +271,7 @@ class PageStatesTest {
         ObjectNode writes = node.putObject("writes");
         writes.put("uptimeMillis", 1000).put("entries", 100).put("batches", 10).put("batchMicros", 90_000);
         open("healthy");
-        browser.awaitText("[data-node=n1]", "Release 0.3 or earlier");
+        browser.awaitText("[data-node=n1]", "Release unknown");
 
         node.put("release", "4.5").put("commit", "0123456789".repeat(4) + "-dirty");
         writes.put("uptimeMillis", 3000).put("entries", 600).put("batches", 20).put("batchMicros", 115_000);

@@ -203,7 +203,7 @@ public final class StatusCommand implements Callable<Integer> {
         return node.release()
                 .flatMap(release -> node.commit().map(commit -> new BuildInfo(release, commit)))
                 .map(build -> "release " + build.release() + ", commit " + build.shortCommit())
-                .orElse("release 0.3 or earlier");
+                .orElse("release unknown");
     }
 
     private static void describeHealth(

@@ -72,7 +72,7 @@ public final class Failures {
             ExitCode code = switch (call.reason()) {
                 case UNKNOWN_REQUEST -> ExitCode.NOT_FOUND;
                 case BAD_REQUEST, NO_TABLES -> ExitCode.USAGE;
-                case REFUSED, OLD_RELEASE -> ExitCode.REFUSED;
+                case REFUSED -> ExitCode.REFUSED;
                 case QUERY_FAILED -> ExitCode.FAILED;
                 case UNREADABLE_RESULT -> ExitCode.PARTLY;
             };

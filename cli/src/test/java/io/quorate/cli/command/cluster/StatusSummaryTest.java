@@ -300,12 +300,12 @@ class StatusSummaryTest {
     }
 
     @Test
-    void aNodeOfRelease06IsJudgedByItsTransfer() {
+    void aReplicaThatWaitsForACheckpointIsBehindHoweverFewEntriesItLacks() {
         ObjectNode first = up(1, replica("orders", 1, 2));
         ObjectNode third = replica("orders", 3, 2).put("appliedIndex", 20).put("committedIndex", 30);
         assertThat(withThirdReplica(first, third).state()).isEqualTo("healthy");
 
-        third.putObject("transfer").put("phase", "WAITING");
+        third.put("neededIndex", 30).putObject("transfer").put("phase", "WAITING");
         assertThat(withThirdReplica(first, third).problems())
                 .contains("orders on n3: 10 entries behind, and waits for a checkpoint transfer");
         StatusSummary alone = withThirdReplica(down(1), third);

@@ -106,7 +106,7 @@ public final class BackupScheduleAdmin {
      * Replaces the schedule. The first backup to a new place begins at once, and so does the expiry that {@link #plan} names. All voters of the metadata shard must be up.
      *
      * @throws AdminException {@code REFUSED} unless each of them allows the place, and sees the same storage there with the same key;
-     *     {@code FEATURE_LEVEL} until the cluster is upgraded from release 0.3
+     *     {@code FEATURE_LEVEL} while the cluster is below feature level 10
      */
     public ScheduleStatus set(BackupSchedule schedule) {
         ScheduleOps.Marker marker = mark(schedule);

@@ -36,7 +36,6 @@ public final class PlaceOps {
     public static final AdminOperation<Place, Listing> LIST =
             read("backup.place.list", Place.class, Listing.class, Access.OPERATOR);
 
-    /** Release 0.4 lacks it. */
     public static final AdminOperation<Deletion, Deleted> DELETE =
             AdminOperation.change("backup.place.delete", Deletion.class, Deleted.class);
 

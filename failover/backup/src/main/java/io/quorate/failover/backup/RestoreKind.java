@@ -33,7 +33,7 @@ public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
      * @param backup the id of its manifest, by which each runner knows that it reads what the caller has named
      * @param shards all that are restored, under the names that they get
      * @param whole whether they are all of the backup, and come with the cluster's routes, zones and failover policy
-     * @param copied the name in the backup of a shard that gets another one; release 0.5 ignores it, and then finds no such shard
+     * @param copied the name in the backup of a shard that gets another one
      */
     public record Arguments(
             String place,

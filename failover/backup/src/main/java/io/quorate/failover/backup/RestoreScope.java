@@ -52,7 +52,6 @@ record RestoreScope(BackupManifest manifest, RestoreOptions options, BackupFolde
                                 + "; 'quorate backup list' shows the earlier backups");
             }
         }
-        // A runner of release 0.5 knows only the new name, and would restore the shard that has it in the backup.
         options.name().filter(names::contains).ifPresent(name -> {
             throw new BackupException(
                     BackupException.Reason.REFUSED,

@@ -1,6 +1,5 @@
 package io.quorate.failover.backup;
 
-import io.quorate.statemachine.cluster.admin.RestoredMessages;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
@@ -117,14 +116,6 @@ final class RouteCut implements AutoCloseable {
                             + "; mend what 'quorate status' reports, and repeat the backup");
                 }
                 Attempts.rest(REST, "the messages of " + group);
-            }
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-            ledgers = Map.of();
-            if (group.shards().stream().anyMatch(shard -> RestoredMessages.exchanges(calls, shard))) {
-                accept(Optional.of("a leader runs release 0.8"));
             }
         } catch (RejectedExecutionException e) {
             throw new AdminException(AdminError.INTERRUPTED, "the admin client or its node was closed", e);

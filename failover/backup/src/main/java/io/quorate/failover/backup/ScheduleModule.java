@@ -97,14 +97,13 @@ final class ScheduleModule implements NodeModule {
                 TICK_MILLIS));
     }
 
-    /** A metadata leader of an earlier release would silently make no backups. */
     private static void checkLevel(MetadataShard metadata) {
         int level = metadata.featureLevel();
         if (level < VersionSupport.OWNERSHIP) {
             throw new AdminException(
                     AdminError.FEATURE_LEVEL,
                     "a backup schedule needs feature level " + VersionSupport.OWNERSHIP
-                            + ", which release 0.3 lacks, and the cluster is at " + level
+                            + ", and the cluster is at " + level
                             + "; upgrade all nodes, then run 'quorate shards upgrade meta'");
         }
     }

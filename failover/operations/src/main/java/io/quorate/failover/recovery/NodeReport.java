@@ -19,7 +19,6 @@ record NodeReport(PeerId peer, String address, NodeInventory inventory, List<Pee
 
     /** Returns the peers in its membership list and its address book. A later address of a peer is the more reliable one. */
     Stream<Peer> contacts() {
-        return Stream.concat(
-                members.stream(), inventory.knowledge().stream().flatMap(known -> known.contacts().stream()));
+        return Stream.concat(members.stream(), inventory.knowledge().contacts().stream());
     }
 }

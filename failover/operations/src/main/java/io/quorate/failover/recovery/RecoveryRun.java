@@ -185,7 +185,7 @@ final class RecoveryRun {
         for (PeerId peer : plan.survivors()) {
             RecoveryProtocol.Step step = new RecoveryProtocol.Step(id, seal.next(), seal.others(), Optional.of(peer));
             RecoveryProtocol.SetAside request = new RecoveryProtocol.SetAside(
-                    step, sealed.index(), lsn.value(), Optional.of(merged.contains(peer)), sealed.chain());
+                    step, sealed.index().orElseThrow(), lsn.value(), merged.contains(peer), sealed.chain());
             files += call(peer, RecoveryProtocol.SET_ASIDE, request).files();
         }
         return files;
@@ -236,8 +236,7 @@ final class RecoveryRun {
                         || !census.remainsOf(shard.name()).current().isEmpty())
                 .toList();
         List<SkipRecord> skips = nodes.stream()
-                .flatMap(node -> census.inventoryOf(node.id()).knowledge().stream())
-                .flatMap(known -> known.skips().stream())
+                .flatMap(node -> census.inventoryOf(node.id()).knowledge().skips().stream())
                 .toList();
         return new RecoveryProtocol.Adoption(
                 nodes, skips, shards.stream().map(this::asServed).toList(), Optional.empty());

@@ -37,7 +37,7 @@ final class SharedKnowledge {
     SharedKnowledge(Collection<NodeReport> reports, NodeInventory.Records metadata) {
         survivors = reports.stream().collect(Collectors.toMap(NodeReport::peer, NodeReport::address));
         List<NodeKnowledge> all = reports.stream()
-                .flatMap(report -> report.inventory().knowledge().stream())
+                .map(report -> report.inventory().knowledge())
                 .toList();
         facts = all.stream().map(NodeKnowledge::facts).reduce(ClusterFacts.NONE, ClusterFacts::merge);
         metadata.nodes().forEach(node -> addresses.put(node.peer(), node.address()));

@@ -9,7 +9,6 @@ import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.recovery.MetadataRepair;
 import io.quorate.statemachine.cluster.recovery.NodeInventory;
-import io.quorate.statemachine.cluster.recovery.NodeKnowledge;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
@@ -166,8 +165,7 @@ final class Survivors {
         return hasCurrentMetadata() || isUnfinished()
                 ? Duration.ZERO
                 : inventories.values().stream()
-                        .flatMap(node -> node.knowledge().stream())
-                        .map(NodeKnowledge::settling)
+                        .map(node -> node.knowledge().settling())
                         .max(Comparator.naturalOrder())
                         .orElse(Duration.ZERO);
     }

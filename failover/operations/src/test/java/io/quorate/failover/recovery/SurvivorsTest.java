@@ -111,7 +111,7 @@ class SurvivorsTest {
                     ids(fenced),
                     Set.of(),
                     intent,
-                    Optional.of(knowledge),
+                    knowledge,
                     damaged);
             return new NodeReport(
                     self.id(),

@@ -65,7 +65,7 @@ export function usage({ name, version, release, commit, featureLevel, disk }) {
  * @param {string} [commit]
  */
 function build(release, commit) {
-  if (!release || !commit) return h("p.muted", {}, "Release 0.3 or earlier");
+  if (!release || !commit) return h("p.muted", {}, "Release unknown");
   const short = commit.replace(/^([0-9a-f]{8})[0-9a-f]{32,}/, "$1");
   return h("p.muted", { title: `Commit ${commit}` }, `Release ${release} · commit ${short}`);
 }

@@ -4,11 +4,9 @@ import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.client.net.ConnectionProblem;
 import io.quorate.statemachine.client.net.silence.ConnectionObserver;
-import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.client.wire.ClientRequest;
 import io.quorate.statemachine.client.wire.OldestRelease;
 import io.quorate.statemachine.client.wire.ServerResponse;
-import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.WriteConcern;
@@ -176,23 +174,13 @@ final class NodeConnection implements NodeLink.Listener, ConnectionObserver {
                 inFlight.bytes() - before);
     }
 
-    /** A node of release 0.8 cannot read a caller's name, and its shards are below the feature level that has names. */
-    private boolean readsCallers() {
-        return welcome.orElseThrow().protocol() >= ClientRequest.Hello.CALLERS;
-    }
-
     private LogRecord recordOf(Append append) {
-        LogRecord record = welcome.orElseThrow().protocol() >= ClientRequest.Hello.PREDECESSORS
+        return welcome.orElseThrow().protocol() >= ClientRequest.Hello.PREDECESSORS
                 ? append.record()
                 : append.record().withoutPredecessors();
-        return readsCallers() ? record : record.calledBy(Optional.empty());
     }
 
-    private Bytes bytesOf(Query query) {
-        return readsCallers() ? query.bytes() : CallerQuery.anonymous(query.bytes());
-    }
-
-    /** An older node gets the default of its own release, and the write's receipt then reports concern one. */
+    /** A node of release 0.9 gets the default of its own release, and the write's receipt then reports concern one. */
     private WriteConcern concernOf(Append append) {
         boolean unknown = append.concern() instanceof WriteConcern.TwoIfReachable
                 && welcome.orElseThrow().protocol() < ClientRequest.Hello.TWO_IF_REACHABLE;
@@ -234,7 +222,7 @@ final class NodeConnection implements NodeLink.Listener, ConnectionObserver {
                         shard.id(),
                         queries.get(0).consistency(life.isPresent()),
                         timeoutMillis,
-                        queries.stream().map(this::bytesOf).toList(),
+                        queries.stream().map(Query::bytes).toList(),
                         life),
                 queries.size(),
                 inFlight.bytes() - before);

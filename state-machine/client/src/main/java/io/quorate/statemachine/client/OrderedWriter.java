@@ -21,9 +21,6 @@ import java.util.function.Supplier;
  * and does not stop the writer; one that its {@code validate} rejects does.
  *
  * <p>The writer gives its session back when it is closed, or two seconds after its last outcome. A later append opens another one.
- *
- * <p>A leader of release 0.4 or earlier can, in rare cases, log an append after one that it has refused. The LSNs of the outcomes
- * show that.
  */
 @Stable
 public final class OrderedWriter implements AutoCloseable {

@@ -125,7 +125,6 @@ final class RequestHandler {
     }
 
     private void handleHello(Hello hello) {
-        caller.greeted(hello);
         ServedNode identity = served.identity();
         wrongCluster = hello.cluster()
                 .filter(wanted -> !wanted.equals(identity.cluster()))

@@ -4,7 +4,6 @@ import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.access.CallerNames;
 import io.quorate.statemachine.client.wire.CallerQuery;
-import io.quorate.statemachine.client.wire.ClientRequest.Hello;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogRecord;
 import java.util.List;
@@ -17,7 +16,6 @@ import java.util.Optional;
 final class StreamCaller {
     private final Optional<CallAccess> access;
     private final boolean inProcess;
-    private int protocol;
 
     /** The caller for which {@link #name} was found; null before the first request. */
     private Caller known;
@@ -32,10 +30,6 @@ final class StreamCaller {
 
     Optional<CallAccess> access() {
         return access;
-    }
-
-    void greeted(Hello hello) {
-        protocol = hello.protocol();
     }
 
     /** @param takesNames true if the shard's application knows its callers */
@@ -56,12 +50,8 @@ final class StreamCaller {
         return takesNames && isBelieved() ? query : CallerQuery.as(takesNames ? name() : Optional.empty(), query);
     }
 
-    /** A node of release 0.8 passes on the raw queries of its HTTP clients unchecked, so it is not believed. */
     private boolean isBelieved() {
-        return inProcess
-                || protocol >= Hello.CALLERS
-                        && access.isPresent()
-                        && access.get().caller().has(AccessRole.NODE);
+        return inProcess || access.isPresent() && access.get().caller().has(AccessRole.NODE);
     }
 
     private Optional<String> name() {

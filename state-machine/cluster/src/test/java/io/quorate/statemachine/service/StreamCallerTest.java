@@ -7,7 +7,6 @@ import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.client.wire.CallerQuery;
-import io.quorate.statemachine.client.wire.ClientRequest.Hello;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
@@ -30,14 +29,8 @@ class StreamCallerTest {
                 .build();
     }
 
-    private static StreamCaller stream(Optional<CallAccess> access, boolean inProcess) {
-        StreamCaller caller = new StreamCaller(access, inProcess);
-        caller.greeted(new Hello(Hello.PROTOCOL, Optional.empty()));
-        return caller;
-    }
-
     private StreamCaller withToken() {
-        return stream(
+        return new StreamCaller(
                 Optional.of(new CallAccess(
                         control, Optional.empty(), Optional.of("Bearer " + TOKEN.secret()), Optional.empty())),
                 false);
@@ -64,18 +57,18 @@ class StreamCallerTest {
 
     @Test
     void theNodesOwnClientIsBelieved() {
-        assertNamed(stream(Optional.empty(), true), true, ROOT);
+        assertNamed(new StreamCaller(Optional.empty(), true), true, ROOT);
     }
 
     @Test
     void otherApplicationsGetNoNames() {
         assertNamed(withToken(), false, Optional.empty());
-        assertNamed(stream(Optional.empty(), true), false, Optional.empty());
+        assertNamed(new StreamCaller(Optional.empty(), true), false, Optional.empty());
     }
 
     @Test
     void withoutAPolicyAllAreAnonymousAndNothingIsCopied() {
-        StreamCaller stream = stream(Optional.empty(), false);
+        StreamCaller stream = new StreamCaller(Optional.empty(), false);
         List<LogRecord> records = List.of(PLAIN);
         Bytes query = PLAIN.payload();
 

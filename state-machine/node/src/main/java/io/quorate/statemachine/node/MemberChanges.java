@@ -354,7 +354,6 @@ final class MemberChanges {
                     shard.value(),
                     leader.generation(),
                     leader.peers(),
-                    true,
                     removal.filter(it -> member(leader, it.node()).isEmpty()));
             calls.onMetadata(ShardOps.NOTE_MEMBERS, arguments, deadline);
             ReplicaStatus after = leader(shard);

@@ -3,7 +3,7 @@ package io.quorate.statemachine.subscribe;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.ops.OlderReaders;
+import io.quorate.statemachine.node.ops.PlainPuts;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardDescriptor;
@@ -77,7 +77,7 @@ public final class Subscription {
     record Effective(Predicate<LogEntry> filter, Subscriber subscriber, boolean isKv) implements AuditSubscriber {
         /** An outcome is unknown only below feature level 9, where every replica refuses a time to live. */
         private static Optional<LogEntry> plain(AuditedEntry audited) {
-            Optional<LogEntry> plain = audited.entry().map(OlderReaders::withPlainPuts);
+            Optional<LogEntry> plain = audited.entry().map(PlainPuts::of);
             return audited.outcome() == AuditedEntry.Outcome.UNKNOWN && !plain.equals(audited.entry())
                     ? Optional.empty()
                     : plain;

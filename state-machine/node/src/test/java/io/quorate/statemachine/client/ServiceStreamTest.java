@@ -95,16 +95,16 @@ class ServiceStreamTest {
     }
 
     @Test
-    void aClientBeforeReleaseEightIsRefusedByNameAndOneOfThatReleaseIsServed() {
+    void aClientBeforeReleaseNineIsRefusedByNameAndOneOfThatReleaseIsServed() {
         try (TestCluster cluster = TestCluster.of(1);
                 RawStream earlier = new RawStream(cluster.nodes.get(0).address());
-                RawStream eight = new RawStream(cluster.nodes.get(0).address())) {
-            earlier.read(10).send(new Hello(5, Optional.empty()), appends(1, 2));
+                RawStream nine = new RawStream(cluster.nodes.get(0).address())) {
+            earlier.read(10).send(new Hello(6, Optional.empty()), appends(1, 2));
             isClosed(
-                    earlier, Status.Code.FAILED_PRECONDITION, "this client runs a release before Quorate 0.8; upgrade");
+                    earlier, Status.Code.FAILED_PRECONDITION, "this client runs a release before Quorate 0.9; upgrade");
 
-            eight.read(10).send(new Hello(6, Optional.empty()), appends(1, 1));
-            await().until(() -> responses(eight, CommittedRun.class).size() == 1);
+            nine.read(10).send(new Hello(7, Optional.empty()), appends(1, 1));
+            await().until(() -> responses(nine, CommittedRun.class).size() == 1);
             assertThat(cluster.log.applied()).hasSize(1);
         }
     }

@@ -19,8 +19,6 @@ public final class CallException extends RuntimeException {
         QUERY_FAILED,
         /** The application is no table application. */
         NO_TABLES,
-        /** The replica runs release 0.8, which lacks the query. */
-        OLD_RELEASE,
         /** The request has succeeded, but on a build whose result the preparing one cannot describe. */
         UNREADABLE_RESULT
     }

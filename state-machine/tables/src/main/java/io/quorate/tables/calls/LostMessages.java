@@ -72,14 +72,7 @@ public final class LostMessages {
 
     /** Returns the losses whose lists are complete, the oldest first. */
     public List<Found> losses() {
-        Map<ShardId, MessageLedger> ledgers;
-        try {
-            ledgers = shards.queryAll(MessageLedger.query(), MessageLedger::decode, Map.of());
-        } catch (IllegalArgumentException unknownQuery) {
-            throw new CallException(
-                    CallException.Reason.OLD_RELEASE,
-                    "a leader counts no messages; upgrade all its nodes to Quorate 0.9");
-        }
+        Map<ShardId, MessageLedger> ledgers = shards.queryAll(MessageLedger.query(), MessageLedger::decode, Map.of());
         Map<UUID, Found> found = new LinkedHashMap<>();
         ledgers.forEach((shard, ledger) -> ledger.losses().stream()
                 .filter(loss -> loss.search().isEmpty())

@@ -100,7 +100,6 @@ record CountCheck(ShardId self, Network network) {
                 .thenCompose(ledger -> introduced(receiver, ledger)
                         .thenCompose(peer -> checkForks(own, receiver, keys, peer.orElse(ledger), first)
                                 .thenApply(_ -> peer)))
-                .exceptionallyCompose(failure -> uncounted(receiver, failure))
                 .thenCompose(peer -> {
                     List<Channel> channels =
                             MessageLedger.channelsTo(own.channels(), peer.flatMap(MessageLedger::log), keys);
@@ -130,16 +129,6 @@ record CountCheck(ShardId self, Network network) {
         List<OriginMarks> marks = peer.marks();
         return ForkCheck.run(this, own, receiver, marks, first)
                 .thenCompose(_ -> first ? UndecidedMessages.report(this, own, receiver, marks) : DONE);
-    }
-
-    /** A leader of release 0.8 refuses the query as malformed, but so does a shard of another application. */
-    private CompletableFuture<Optional<MessageLedger>> uncounted(ShardId receiver, Throwable failure) {
-        return failure.getCause() instanceof IllegalArgumentException
-                ? network.logOf(receiver)
-                        .thenCompose(log -> log.isEmpty()
-                                ? CompletableFuture.completedFuture(Optional.empty())
-                                : CompletableFuture.failedFuture(failure))
-                : CompletableFuture.failedFuture(failure);
     }
 
     private CompletableFuture<Void> rewind(Peer receiver, Bytes keys, List<OriginMarks> marks, long fromRow) {

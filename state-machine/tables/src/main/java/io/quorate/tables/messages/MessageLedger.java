@@ -115,7 +115,7 @@ public record MessageLedger(
         });
     }
 
-    /** Returns the query whose answer {@link #decode} reads. A node of 0.8 rejects it as malformed. */
+    /** Returns the query whose answer {@link #decode} reads. */
     public static Bytes query() {
         return new Messages.ReadLedger().encode();
     }

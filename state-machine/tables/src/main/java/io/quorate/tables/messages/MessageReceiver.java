@@ -96,7 +96,7 @@ public final class MessageReceiver {
         return receipt(batch, handled, obstacle, jammed ? Optional.of(Cause.JAM) : Optional.empty());
     }
 
-    /** A sender that does not count may be of release 0.8, which cannot read a cause. */
+    /** A receipt is the outcome of an entry, and below feature level 13, where a sender does not count, it has no cause. */
     private Receipt receipt(Deliver batch, int handled, Optional<String> obstacle, Optional<Cause> cause) {
         return new Receipt(
                 handled, obstacle, congested, cause.filter(any -> batch.sender().isPresent()));

@@ -73,7 +73,7 @@ public final class MessageRequests {
         }
     }
 
-    /** Returns why the shard takes no messages below feature level 12, where a replica may be of release 0.7. */
+    /** Returns why the shard takes no messages below feature level 12. */
     public static Optional<String> levelObjection(StateTransaction transaction) {
         return transaction.featureLevel() < VersionSupport.MESSAGES
                 ? needsLevel("messages", VersionSupport.MESSAGES)
@@ -96,7 +96,7 @@ public final class MessageRequests {
         return Optional.of(subject + " need feature level " + level + "; raise it with 'quorate shards upgrade'");
     }
 
-    /** Returns true for a command that a replica of release 0.8 would refuse as malformed. */
+    /** Returns true for a command that was malformed before feature level 13, and must replay as such. */
     private static boolean needsCounting(Messages.Request command) {
         if (command instanceof Deliver batch) {
             return batch.sender().isPresent() || batch.before().isPresent();

@@ -112,7 +112,7 @@ public final class RowEditor {
 
     private Optional<Bytes> check(Bytes routingKey, RowQuery.Check check) {
         Bytes query = new RowQuery(check).encode();
-        Checked checked = Rows.askingNewNodes(() -> shards.narrow(routingKey)
+        Checked checked = Rows.askingShards(() -> shards.narrow(routingKey)
                 .queryAll(query, Checked.CODEC::decode, Map.of())
                 .values()
                 .iterator()

@@ -148,13 +148,13 @@ public final class Rows {
             return asked.queryAll(query, RawPage.CODEC::decode, ahead);
         }
         Bytes query = new RowQuery(new RowQuery.Find(filter, after, limit)).encode();
-        return askingNewNodes(() -> asked.queryAll(query, RawPage.CODEC::decode, ahead));
+        return askingShards(() -> asked.queryAll(query, RawPage.CODEC::decode, ahead));
     }
 
     /** Counts the rows that {@link #scan} would pass on, and with a field also those for each of its values. No row leaves its replica. */
     public RowCount count(Selection selection, Optional<String> field) {
         RowQuery.Filter filter = filter(selection);
-        return askingNewNodes(() -> RowCount.of(shardsOf(selection, filter), table(selection.table()), filter, field));
+        return askingShards(() -> RowCount.of(shardsOf(selection, filter), table(selection.table()), filter, field));
     }
 
     public RowEditor editor(String table) {
@@ -190,14 +190,14 @@ public final class Rows {
                 : shards;
     }
 
-    /** Sends a {@link RowQuery}. Its input was checked, so a node that finds it malformed has an earlier release or another catalog. */
-    static <T> T askingNewNodes(Supplier<T> query) {
+    /** Sends a {@link RowQuery}. Its input was checked, so a node that finds it malformed has another catalog. */
+    static <T> T askingShards(Supplier<T> query) {
         try {
             return query.get();
         } catch (IllegalArgumentException e) {
             throw new RowsException(
                     Reason.REFUSED,
-                    "a node has rejected the query; it needs release 0.9, and each shard must have the table: "
+                    "a node has rejected the query; each shard must have the table: "
                             + e.getMessage());
         }
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * A query that has a replica run the application's code for a caller that lacks it. The answers come from the replica's build, and nothing of
- * them is stored. It has the form of a {@link Reserved} request, which a node of 0.7 rejects as malformed.
+ * them is stored. It has the form of a {@link Reserved} request.
  */
 public record CallQuery(Question question) {
     /** The first bytes of each. */
@@ -54,9 +54,8 @@ public record CallQuery(Question question) {
      * @param routingKeys none for a query on all shards
      * @param version the newest that the build knows
      * @param shardVersion the one at which the replica describes the request
-     * @param resultLabels none from a replica of 0.8
      * @param renamedResult the result's shape with the names of the shard's version, if {@code shapes} may have other ones
-     * @param form none for a query on all shards, or from a replica of 0.8
+     * @param form none for a query on all shards
      * @param omitted what the caller appends to a command. A replica of 0.9 names no field
      */
     public record Prepared(
@@ -101,7 +100,7 @@ public record CallQuery(Question question) {
             List<Catalog.OutboxInfo> outboxes,
             Map<String, List<Label>> eventLabels) {}
 
-    /** One request. A replica of 0.8 sends no labels. */
+    /** One request. */
     public record Operation(
             String name, Kind kind, Shape request, Shape result, List<Label> requestLabels, List<Label> resultLabels) {}
 

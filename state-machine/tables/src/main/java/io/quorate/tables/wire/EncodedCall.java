@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * A request that a node has encoded from JSON by a {@link CallQuery.Form} that it has kept. No constructor has seen it yet. The replica
  * turns it into the request that {@link CallQuery.Prepare} would have returned, or rejects it, so it is never applied in this form. It has the
- * form of a {@link Reserved} request, which a node of 0.8 rejects as malformed.
+ * form of a {@link Reserved} request.
  *
  * @param fingerprint that of the form
  * @param oneKey true if a route has chosen the shard by the first field, so that the request may name no other routing key

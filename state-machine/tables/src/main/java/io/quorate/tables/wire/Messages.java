@@ -16,8 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The requests that carry commands from one shard to another. Each has the form of a {@link Reserved} request with the name {@code Messages},
- * which a node of 0.7 rejects as malformed. A field named {@code keys} holds {@linkplain io.quorate.statemachine.route.MessageSender#decodeKeys encoded keys}.
+ * The requests that carry commands from one shard to another. Each has the form of a {@link Reserved} request with the name {@code Messages}. A field named {@code keys} holds {@linkplain io.quorate.statemachine.route.MessageSender#decodeKeys encoded keys}.
  */
 public final class Messages {
     /** The first bytes of each request. A node knows them too, and takes such a command only from a node or an operator. */

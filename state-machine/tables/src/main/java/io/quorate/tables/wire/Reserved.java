@@ -32,7 +32,7 @@ public sealed interface Reserved {
      */
     record ReadRows(String table, Bytes keyPrefix, Optional<Bytes> after, int limit) implements Reserved {}
 
-    /** A query for the rows whose routing keys the constructor would change. It is answered with {@link Placed}, from 0.8. */
+    /** A query for the rows whose routing keys the constructor would change. It is answered with {@link Placed}. */
     record Place(String table, List<Bytes> rows) implements Reserved {}
 
     /** The new routing key of each such row, by its position from 0. */
@@ -65,7 +65,7 @@ public sealed interface Reserved {
     /** A command that deletes the events with these keys. It is answered with no bytes. */
     record Acknowledge(String outbox, List<Bytes> keys) implements Reserved {}
 
-    /** A query, which is answered with {@link Pending}. Release 0.7 does not know it. */
+    /** A query, which is answered with {@link Pending}. */
     record CountEvents() implements Reserved {}
 
     /** The backlog of each outbox. */

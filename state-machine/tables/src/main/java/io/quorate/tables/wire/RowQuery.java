@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * A query with which an operator filters or counts rows on a replica, or prepares a {@link Correction}. Each one reads a bounded number of the
- * rows that the shard owns. It has the form of a {@link Reserved} request, which a node of 0.8 rejects as malformed.
+ * rows that the shard owns. It has the form of a {@link Reserved} request.
  */
 public record RowQuery(Question question) {
     /** The first bytes of each. */

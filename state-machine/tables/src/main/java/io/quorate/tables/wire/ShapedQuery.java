@@ -9,8 +9,7 @@ import java.util.Optional;
 
 /**
  * An application's query, with the shapes in which its client writes it and will read its result. A query can change with any build, so no
- * catalog holds those, and the replica that answers compares them with its own. It has the form of a {@link Reserved} request, which a node of
- * 0.7 rejects as malformed.
+ * catalog holds those, and the replica that answers compares them with its own. It has the form of a {@link Reserved} request.
  *
  * @param shapes the encoded {@link #shapesOf}
  */

@@ -55,7 +55,7 @@ public final class StandbyRejoin implements Procedure<Result> {
     private final Memo memo;
     private final Consumer<String> warnings;
 
-    /** Present once the shard is removed. A metadata leader of release 0.3 cannot store it. */
+    /** Present once the shard is removed. */
     private Optional<RejoinPlan> known;
 
     private Optional<Result> result = Optional.empty();

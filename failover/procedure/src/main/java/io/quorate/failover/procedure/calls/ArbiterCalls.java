@@ -34,7 +34,7 @@ public final class ArbiterCalls {
             ShardId shard, ShardId arbiterShard, String slot, long promoteAfterMillis, List<String> addresses)
             implements ShardRequest {}
 
-    /** @param untilTimeline if not 0, a shard in a later timeline keeps its arbiter; release 0.3 ignores this */
+    /** @param untilTimeline if not 0, a shard in a later timeline keeps its arbiter */
     public record Remove(
             ShardId shard, @IfSet boolean force, @IfSet int untilTimeline) implements ShardRequest {
         public Remove(ShardId shard, boolean force) {

@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
  * @param <T> results are compared with {@code equals}
  */
 public final class QueryWatch<T> implements AutoCloseable {
-    /** The time between reads while waits keep failing, as they do at a node of 0.8. */
+    /** The time between reads while waits keep failing. */
     private static final long POLL_MILLIS = 500;
 
     /** No shard notices a range that is added to a route, so a quiet watch reads again after so many waits of each shard. */

@@ -23,11 +23,8 @@ public sealed interface ClientRequest {
      * @param cluster cluster that it means; empty to take any
      */
     record Hello(int protocol, Optional<ClusterId> cluster) implements ClientRequest {
-        /** The version of release 0.8, which is the oldest that this build accepts. */
-        public static final int OLDEST = 6;
-
-        /** From this version on, a node reads the names of callers in records and queries, and passes on none that a client has set. */
-        public static final int CALLERS = 7;
+        /** The version of release 0.9, which is the oldest that this build accepts. */
+        public static final int OLDEST = 7;
 
         /** From this version on, a node reads the default concern of gossip shards. */
         public static final int TWO_IF_REACHABLE = 8;

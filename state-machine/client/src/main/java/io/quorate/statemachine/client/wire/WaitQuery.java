@@ -5,8 +5,7 @@ import io.quorate.wal.log.Sha256;
 
 /**
  * A long poll, which is sent as a query. A replica runs the query inside it, and answers when its result may no longer be the one that the
- * caller has. The answer holds no data, so every result comes from an ordinary read, with that read's checks. A node of 0.8 passes these
- * bytes to the application, which rejects them.
+ * caller has. The answer holds no data, so every result comes from an ordinary read, with that read's checks.
  *
  * <pre>
  * request   0xff 0x00 "quorate.wait/1" | u8 first | 16 bytes of the result's SHA-256 | the query

@@ -2,8 +2,6 @@ package io.quorate.statemachine.cluster.admin;
 
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
-import io.quorate.statemachine.cluster.protocol.HandOverOps;
-import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.PendingOps;
 import io.quorate.statemachine.cluster.protocol.PendingOps.Sender;
 import io.quorate.statemachine.cluster.protocol.ShardRequest;
@@ -60,7 +58,6 @@ public final class MessageSenders {
             conflict.or(() -> SendingRoutes.diversion(shard, before, after, shards.keySet()))
                     .ifPresent(why -> {
                         Sender sender = count(shard, Optional.empty())
-                                .or(() -> askRelease08(shard))
                                 .orElseThrow(
                                         () -> new AdminException(
                                                 AdminError.REFUSED,
@@ -86,16 +83,6 @@ public final class MessageSenders {
                                 + " has sent its messages to itself, and holds data of keys whose messages the route would send elsewhere."
                                 + " Declare a route with this shard alone, and divide it with 'quorate shards split'");
             }
-        }
-    }
-
-    /** A leader of release 0.8 tells only whether it exchanges messages. */
-    private Optional<Sender> askRelease08(ShardId shard) {
-        try {
-            HandOverOps.LogState state = ask(HandOverOps.STATE, new LogOps.Of(shard));
-            return Optional.of(new Sender(state.exchangesMessages().orElse(false), false, state.standby(), List.of()));
-        } catch (AdminException silent) {
-            return Optional.empty();
         }
     }
 

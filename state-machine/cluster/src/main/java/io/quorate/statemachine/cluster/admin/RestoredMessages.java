@@ -32,7 +32,7 @@ public final class RestoredMessages {
     }
 
     /** A shard that does not answer must not fail a finished restore, so it counts as one that does. */
-    public static boolean exchanges(ClusterCalls calls, ShardId shard) {
+    private static boolean exchanges(ClusterCalls calls, ShardId shard) {
         try {
             return calls.onLeader(HandOverOps.STATE, new LogOps.Of(shard))
                     .exchangesMessages()

@@ -104,8 +104,7 @@ public final class ShardCreation {
             boolean custom = !EngineChecks.isBuiltIn(arguments.application());
             return custom ? dryRun(arguments, deadline) : Optional.empty();
         }
-        // A leader of an earlier build would ignore both the engine and the dry run. None can lead at the required
-        // level.
+        // The leader checks the level too, but may not have applied its log yet.
         calls.eventually(deadline, "the cluster's feature level", () -> {
             ReplicaStatus leader = calls.locateLeader(MetadataShard.ID, List.of());
             String address = leader.address();

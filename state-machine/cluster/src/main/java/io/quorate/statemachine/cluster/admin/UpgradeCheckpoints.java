@@ -35,13 +35,10 @@ final class UpgradeCheckpoints {
     /** Returns what still needs older versions afterwards. */
     List<VersionNeed> finish(Upgrade upgrade) {
         int version = upgrade.wanted().applyVersion();
-        boolean onlyLevel = upgrade.raised() && upgrade.before().applyVersion() == version;
-        // A member of release 0.3 reports no need. It writes checkpoints unless only the feature level rose.
         List<Peer> pending = members().stream()
                 .filter(peer -> calls.replicaOn(shard, peer)
-                        .filter(replica -> replica.neededVersions()
-                                .map(needed -> needed.replica() < version)
-                                .orElse(!onlyLevel))
+                        .flatMap(ReplicaStatus::neededVersions)
+                        .filter(needed -> needed.replica() < version)
                         .isPresent())
                 .toList();
         List<Peer> done = checkpoint(pending, upgrade.lsn().orElseThrow());
@@ -63,7 +60,7 @@ final class UpgradeCheckpoints {
                 .toList();
     }
 
-    /** A second checkpoint needs a further entry. An entry with the versions in force changes nothing, on any release. */
+    /** A second checkpoint needs a further entry. An entry with the versions in force changes nothing. */
     private Optional<Lsn> repeatRaise(Upgrade upgrade) {
         try {
             return calls.onLeader(LogOps.RAISE, LogOps.Raise.repeating(shard, upgrade.wanted()))

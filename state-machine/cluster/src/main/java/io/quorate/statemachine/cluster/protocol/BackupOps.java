@@ -25,7 +25,7 @@ public final class BackupOps {
 
     /**
      * Logs a command that holds or releases a shard's incoming messages, if its application has messages and its feature level allows that.
-     * A hold ends by itself. Release 0.8 lacks it, and the next two.
+     * A hold ends by itself.
      */
     public static final AdminOperation<MessageHold, Held> HOLD = new AdminOperation<>(
             "backup.hold", MessageHold.class, Held.class, Access.OPERATOR, AdminOperation.Effect.PROBE);
@@ -36,7 +36,7 @@ public final class BackupOps {
     public static final AdminOperation<LogOps.Snapshot, Empty> RENEW =
             read("backup.renew", LogOps.Snapshot.class, Empty.class, Access.OPERATOR);
 
-    /** Answers with the checksums of a replica's log. Release 0.4 lacks it. */
+    /** Answers with the checksums of a replica's log. */
     public static final AdminOperation<LogOps.Of, Chain> CHAIN =
             read("backup.chain", LogOps.Of.class, Chain.class, Access.OPERATOR);
 
@@ -45,20 +45,20 @@ public final class BackupOps {
             read("restore.marks", Empty.class, Marks.class, Access.OPERATOR);
     public static final AdminOperation<Mark, Empty> MARK = change("restore.mark", Mark.class, Empty.class);
 
-    /** As {@link #MARK}, but a late call undoes no progress, and cannot take the mark of another restore's shard. Release 0.3 lacks it. */
+    /** As {@link #MARK}, but a late call undoes no progress, and cannot take the mark of another restore's shard. */
     public static final AdminOperation<Mark, Empty> ADVANCE = change("restore.advance", Mark.class, Empty.class);
 
-    /** Removes the mark's shard if that still awaits its state, and so cannot have taken a write, or the mark if it has no shard yet. Release 0.3 lacks it. */
+    /** Removes the mark's shard if that still awaits its state, and so cannot have taken a write, or the mark if it has no shard yet. */
     public static final AdminOperation<Mark, Empty> DISCARD = change("restore.discard", Mark.class, Empty.class);
 
     /**
      * Gives up the unfinished restore that the shard is part of. It removes the shards that still await their state, and keeps the others, for
-     * which it stores {@link Omissions}. Release 0.5 lacks it.
+     * which it stores {@link Omissions}.
      */
     public static final AdminOperation<Abandon, Abandoned> ABANDON =
             change("restore.abandon", Abandon.class, Abandoned.class);
 
-    /** Replaces the note on a shard, or deletes it if it is empty. Release 0.6 lacks it. */
+    /** Replaces the note on a shard, or deletes it if it is empty. */
     public static final AdminOperation<Omissions, Empty> OMIT = change("restore.omit", Omissions.class, Empty.class);
 
     public record Abandon(ShardId shard) {}

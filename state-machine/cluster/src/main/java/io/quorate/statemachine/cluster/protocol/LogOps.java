@@ -58,7 +58,7 @@ public final class LogOps {
     public static final AdminOperation<Of, Versions> VERSIONS =
             read("versions.survey", Of.class, Versions.class, Access.STATUS);
     public static final AdminOperation<Raise, Upgrade> RAISE = change("versions.raise", Raise.class, Upgrade.class);
-    /** The metadata's leader serves it; one of release 0.5 or earlier does not. */
+    /** The metadata's leader serves it. */
     public static final AdminOperation<DeferredRaise, AdminOperation.Empty> DEFER_RAISE =
             change("versions.defer", DeferredRaise.class, AdminOperation.Empty.class);
 
@@ -114,7 +114,7 @@ public final class LogOps {
 
     public record Answer(Lsn lsn, Bytes answer) {}
 
-    /** @param featureLevel the newest that the reader knows; readers below level 9 leave it out */
+    /** @param featureLevel the newest that the reader's build knows */
     public record Tail(
             ShardId shard,
             Lsn from,
@@ -151,7 +151,7 @@ public final class LogOps {
      */
     public record DeferredRaise(ShardId shard, UUID chunkGroup, LogVersions from, LogVersions to) {}
 
-    /** @param repeats whether an entry is written even if it changes nothing; release 0.3 ignores this */
+    /** @param repeats whether an entry is written even if it changes nothing */
     public record Raise(
             ShardId shard,
             Optional<Integer> featureLevel,
@@ -263,14 +263,14 @@ public final class LogOps {
 
     public record Completed(List<String> shortfalls) {}
 
-    /** @param writer the shard that is to be archived there, for its leader; nodes of 0.5 ignore it */
+    /** @param writer the shard that is to be archived there, for its leader */
     public record Probe(String place, Optional<Marker> marker, Optional<ShardId> writer) {
         public Probe(String place, Optional<Marker> marker) {
             this(place, marker, Optional.empty());
         }
     }
 
-    /** An object by which nodes find out whether they share a directory. Nodes of 0.4 ignore it. */
+    /** An object by which nodes find out whether they share a directory. */
     public record Marker(UUID id, MarkerStep step) {}
 
     /** What a node does with a {@link Marker}. */

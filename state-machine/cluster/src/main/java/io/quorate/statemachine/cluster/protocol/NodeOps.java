@@ -44,7 +44,7 @@ public final class NodeOps {
     public static final AdminOperation<Empty, Formed> MARK_FORMED =
             change("nodes.markFormed", Empty.class, Formed.class);
 
-    /** Any node answers it, from release 0.5 on. */
+    /** Any node answers it. */
     public static final AdminOperation<SpaceFor, Space> SPACE =
             read("node.space", SpaceFor.class, Space.class, Access.OPERATOR);
 

@@ -13,7 +13,7 @@ public final class ScrubOps {
     public static final AdminOperation<Outcome, AdminOperation.Empty> NOTE =
             AdminOperation.change("scrub.note", Outcome.class, AdminOperation.Empty.class);
 
-    /** Gives the outcome of a command's scrub to the outbox of the shard's leader. Release 0.6 lacks it. */
+    /** Gives the outcome of a command's scrub to the outbox of the shard's leader. */
     public static final AdminOperation<Outcome, AdminOperation.Empty> POST =
             AdminOperation.change("scrub.post", Outcome.class, AdminOperation.Empty.class);
 

@@ -66,7 +66,7 @@ public final class ShardOps {
 
     public record Shards(List<ShardRecord> shards) {}
 
-    /** @param sizeBytes what each member is expected to load; a leader of release 0.5 or earlier ignores it */
+    /** @param sizeBytes what each member is expected to load */
     public record Create(
             ShardId shard,
             String application,
@@ -164,13 +164,8 @@ public final class ShardOps {
 
     public record Name(String shard, Optional<UUID> group) {}
 
-    /** @param keepsPlaces always true; a leader of release 0.8 forgets the declared voters without it */
     public record Members(
-            String shard,
-            Generation generation,
-            List<Peer> peers,
-            @IfSet boolean keepsPlaces,
-            Optional<DeclaredVoters.Removal> removal) {}
+            String shard, Generation generation, List<Peer> peers, Optional<DeclaredVoters.Removal> removal) {}
 
     /** @param voters how many the shard has before the voter leaves */
     public record Vacate(String shard, Generation generation, int voters, DeclaredVoters.Vacancy vacancy) {}

@@ -10,7 +10,7 @@ import io.quorate.topology.api.Stable;
  * @param name the node of a member, or the slot of a standby or an archive
  * @param oldestVersion it needs this version and all later ones
  * @param currentVersion the version at which the shard is
- * @param known false for a member that does not answer or runs release 0.3, which counts as needing the first version of its log
+ * @param known false for a member that does not answer, which counts as needing the first version of its log
  */
 @Stable
 public record VersionNeed(
@@ -33,7 +33,7 @@ public record VersionNeed(
                 known
                         ? "member " + name + " needs " + version + " until it has checkpoints after the upgrade; run"
                                 + " 'quorate shards upgrade " + shard + "'"
-                        : "member " + name + " may need " + version + ": it does not answer, or runs release 0.3";
+                        : "member " + name + " may need " + version + ": it does not answer";
             case STANDBY -> "standby '" + name + "' needs " + version + " until it has received the upgrade";
             case ARCHIVE ->
                 "archive '" + name + "' needs " + version + " to restore points before its first state after the"

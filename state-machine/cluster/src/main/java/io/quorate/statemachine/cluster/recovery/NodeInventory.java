@@ -10,7 +10,6 @@ import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.recovery.SurvivingReplica;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -18,7 +17,7 @@ import java.util.Set;
  *
  * @param metadata as its own log of the metadata shard has it, which may be out of date
  * @param fenced the peers that recoveries have declared lost
- * @param damaged the shards whose replicas need a repair on this node; releases up to 0.4 name none
+ * @param damaged the shards whose replicas need a repair on this node
  * @param reachable the peers that the caller takes for lost, but that answer this node
  */
 public record NodeInventory(
@@ -28,7 +27,7 @@ public record NodeInventory(
         Set<PeerId> fenced,
         Set<PeerId> reachable,
         RecoveryIntent intent,
-        Optional<NodeKnowledge> knowledge,
+        NodeKnowledge knowledge,
         @IfSet Set<ShardId> damaged) {
     /** The metadata's documents. */
     public record Records(List<NodeRecord> nodes, List<ShardRecord> shards) {

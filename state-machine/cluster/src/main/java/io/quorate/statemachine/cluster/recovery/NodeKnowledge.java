@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a node knows of the cluster beyond its own replicas. Release 0.2 does not report it.
+ * What a node knows of the cluster beyond its own replicas.
  *
  * @param contacts the peers in its address book
  * @param removed the peers that its address book lists as removed

@@ -6,7 +6,6 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.metadata.AdminJson.OrEmpty;
-import io.quorate.statemachine.cluster.metadata.AdminJson.OrNull;
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -114,11 +113,7 @@ public final class RecoveryProtocol {
 
     /** @param lsn required, because a default of zero would set all chunks aside */
     public record SetAside(
-            @JsonUnwrapped Step step,
-            @OrNull Optional<Long> index,
-            Long lsn,
-            Optional<Boolean> merged,
-            Optional<MergedChain> chain)
+            @JsonUnwrapped Step step, Long index, Long lsn, boolean merged, Optional<MergedChain> chain)
             implements Addressed {
 
         @Override

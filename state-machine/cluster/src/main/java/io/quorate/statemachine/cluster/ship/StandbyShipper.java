@@ -21,7 +21,6 @@ import io.quorate.wal.ship.ShipRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -292,18 +291,11 @@ final class StandbyShipper extends RetryingSender {
                     + " cannot be compared, since this log no longer has it, so the standby cannot catch up; "
                     + wayToStartOver());
         }
-        OptionalInt theirs = window.ask(source.checksumQuery(target, last)).checksum();
-        if (theirs.isEmpty()) {
-            if (acrossPromotion) {
-                log.warn(
-                        "[{}] the standby runs an earlier build, so its last entry {} may not be compared; if it is a former primary"
-                                + " that was restored from a backup, remove it and create it again",
-                        source.name(),
-                        last);
-            }
-            return;
-        }
-        Match match = Match.of(ours, theirs.getAsInt());
+        int theirs = window.ask(source.checksumQuery(target, last))
+                .checksum()
+                .orElseThrow(() -> new StandbyLostException("the standby has not told the checksum of its last entry "
+                        + last + "; if it runs a release before Quorate 0.9, upgrade it"));
+        Match match = Match.of(ours, theirs);
         if (match == Match.DIFFERENT || match == Match.UNKNOWN && acrossPromotion) {
             String why = match == Match.DIFFERENT
                     ? "the logs differ: the standby's last entry " + last + " is not the one here"

@@ -8,7 +8,7 @@ import java.util.Properties;
 /**
  * Identifies a build, which the Maven version does not: it is the same in all releases.
  *
- * @param release such as {@code 0.5.0}; earlier builds report {@code 0.4-dev} and the like
+ * @param release such as {@code 0.9.0}
  * @param commit the full hash, followed by {@code -dirty} if the sources had uncommitted changes; {@code unknown} if they had no history
  */
 public record BuildInfo(String release, String commit) {

@@ -10,8 +10,6 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * The lists in one replica of the metadata, and the stored failover policy, which only the failover module can read.
- *
- * @param routes by name; absent from a node of release 0.5 or earlier
  */
 public record MetadataCopy(
         long generation,
@@ -19,8 +17,8 @@ public record MetadataCopy(
         List<NodeRecord> nodes,
         List<ShardRecord> shards,
         Optional<JsonNode> policy,
-        Optional<Routes> routes) {
-    /** Keeps a cluster without routes apart from a node that does not report them. */
+        Routes routes) {
+    /** The declared routes. */
     public record Routes(Map<String, Route> byName) {}
 
     /** Orders copies by age. */

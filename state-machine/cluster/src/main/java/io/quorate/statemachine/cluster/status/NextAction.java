@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *     inspection may have a command that changes nothing. Empty for other kinds
  * @param givesUpData whether the step may give up acknowledged writes, so that an operator must decide on it
  * @param text whole sentences that tell a person what to do, or when to run the command. They quote no user data, because debug bundles
- *     hold them. May be empty, and always is from a node of release 0.5 or earlier
+ *     hold them. May be empty
  */
 public record NextAction(
         Kind kind,

@@ -30,7 +30,7 @@ import java.util.Optional;
  * @param stale describes its stale replicas and rival nodes
  * @param accessProblem why its access file is not in force
  * @param usage only in the brief form, and only from a node that a server runs
- * @param release of its build, such as {@code 0.4}; absent, like {@code commit}, from a node of release 0.3 or earlier
+ * @param release of its build, such as {@code 0.9.0}
  * @param commit the hash of its sources, with {@code -dirty} if they were changed, or {@code unknown}
  * @param findings those that only this node can know
  */
@@ -63,7 +63,7 @@ public record NodeStatus(
     /**
      * An archive, standby or arbiter that does not protect its shard; {@code kind} is one of those three words.
      *
-     * @param actions empty if the usual next steps apply, and from a node of release 0.3 or earlier
+     * @param actions empty if the usual next steps apply
      */
     public record Lapse(
             ShardId shard,

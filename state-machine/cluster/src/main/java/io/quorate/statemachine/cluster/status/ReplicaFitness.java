@@ -19,13 +19,11 @@ public record ReplicaFitness(Optional<ReplicaProblem> problem, boolean connected
 
     /** Judges a replica by the highest index that anyone knows to be committed. */
     public static ReplicaFitness of(ReplicaStatus replica, long committedIndex) {
-        // A node of release 0.6 or earlier reports only its transfer.
-        long needed = awaitsCheckpoint(replica) ? replica.committedIndex() : replica.neededIndex();
         return new ReplicaFitness(
                 replica.classifiedProblem(),
                 replica.leader().isPresent() || replica.isMultiMaster(),
                 committedIndex - replica.appliedIndex(),
-                !hasCaughtUp(replica.appliedIndex(), committedIndex, needed));
+                !hasCaughtUp(replica.appliedIndex(), committedIndex, replica.neededIndex()));
     }
 
     /** Judges this node's replica of a Raft or Paxos shard. */

@@ -37,11 +37,10 @@ import tools.jackson.databind.node.ObjectNode;
  * @param problemKind names the kind of {@code problem}; empty without one
  * @param catchingUp whether it leads, but has yet to apply entries of earlier leaders. What it reports of its state, such as
  *     {@code standby} and {@code appliedLsn}, may then be outdated
- * @param neededVersions absent for a witness and a gossip replica, in the brief form, and from a node of release 0.3 or earlier
- * @param transfer the checkpoint that it fetches; absent if a Raft leader pushes one, and from a node of release 0.5 or earlier
- * @param haltedAt the entry that its application cannot apply, or that a skip holds; absent from a node of release 0.5 or earlier
- * @param neededIndex the index that it must apply to have caught up after its start or a checkpoint transfer; otherwise 0, as always
- *     from a node of release 0.6 or earlier
+ * @param neededVersions absent for a witness and a gossip replica, and in the brief form
+ * @param transfer the checkpoint that it fetches; absent if a Raft leader pushes one
+ * @param haltedAt the entry that its application cannot apply, or that a skip holds
+ * @param neededIndex the index that it must apply to have caught up after its start or a checkpoint transfer; otherwise 0
  */
 @Stable
 public record ReplicaStatus(

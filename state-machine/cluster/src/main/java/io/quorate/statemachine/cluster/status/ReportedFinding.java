@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param code the name of a finding's code, which may be one that only a later release knows
  * @param node empty if the finding is not about one node, and likewise {@code shard}
- * @param severity {@code critical}, {@code warning} or {@code notice}; empty from a node of release 0.5 or earlier
+ * @param severity {@code critical}, {@code warning} or {@code notice}
  */
 public record ReportedFinding(
         String code,

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.cluster.status;
 
-import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.topology.ShardId;
 import java.util.Optional;
@@ -11,20 +10,11 @@ import java.util.Optional;
  * @param shard limits the reply to this shard and the metadata shard, and to the addresses of further nodes
  * @param brief asks for the form for callers that poll. It has no descriptors, but the leaders' slots, and the metadata if that is newer
  *     than this revision
- * @param readsSeverity asks a node of release 0.8 for its findings as they are; later releases ignore it
  */
-public record StatusRequest(
-        Optional<ShardId> shard,
-        Optional<MetadataCopy.Revision> brief,
-        @IfSet boolean readsSeverity) {
+public record StatusRequest(Optional<ShardId> shard, Optional<MetadataCopy.Revision> brief) {
     public static final AdminOperation<StatusRequest, NodeStatus> STATUS =
             AdminOperation.read("status", StatusRequest.class, NodeStatus.class, AdminOperation.Access.STATUS);
     public static final StatusRequest ALL = new StatusRequest(Optional.empty(), Optional.empty());
-
-    /** Creates a request of this release. Only the status of all shards has findings. */
-    public StatusRequest(Optional<ShardId> shard, Optional<MetadataCopy.Revision> brief) {
-        this(shard, brief, shard.isEmpty());
-    }
 
     public static StatusRequest of(ShardId shard) {
         return new StatusRequest(Optional.of(shard), Optional.empty());

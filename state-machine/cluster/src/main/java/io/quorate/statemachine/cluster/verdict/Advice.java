@@ -77,7 +77,6 @@ public record Advice(List<String> servers, List<String> credentials, boolean has
     /** Returns one step for each action. */
     public List<Step> steps(ClusterFinding finding) {
         return finding.actions().stream()
-                .map(action -> action.equals(NextAction.INSPECT) ? usualInspection(finding) : action)
                 .map(action -> new Step(
                         textOf(action),
                         commandLine(action.command()),
@@ -97,14 +96,6 @@ public record Advice(List<String> servers, List<String> credentials, boolean has
         }
         return (step.text().isEmpty() ? "Run" : step.text().replaceFirst("\\.$", ":")) + " `" + step.commandLine() + "`"
                 + (step.givesUpData() ? " (may give up data)." : ".");
-    }
-
-    /** A node of release 0.5 or earlier does not say what to inspect. */
-    private static NextAction usualInspection(ClusterFinding finding) {
-        return DefaultActions.of(finding.code(), finding.node(), finding.shard()).stream()
-                .filter(usual -> usual.kind() == NextAction.Kind.INSPECT)
-                .findFirst()
-                .orElse(NextAction.INSPECT);
     }
 
     private static String textOf(NextAction action) {

@@ -34,7 +34,7 @@ class ClusterCallsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final LogOps.Of META = new LogOps.Of(ShardId.METADATA);
     private static final String HELLO =
-            "{'featureLevels':{'oldest':1,'newest':12},'node':'n1','peer':'n1.0000000000000001','address':'n1:1'}";
+            "{'featureLevels':{'oldest':1,'newest':13},'node':'n1','peer':'n1.0000000000000001','address':'n1:1'}";
 
     /** A command that may have changed something ends as indeterminate, and {@code log tail --follow} does not retry then. */
     @Test
@@ -58,17 +58,17 @@ class ClusterCallsTest {
         }
     }
 
-    /** The newest feature level of release 0.7 is 11, and that of 0.8 is 12. */
+    /** The newest feature level of release 0.8 is 12, and that of 0.9 is 13. */
     @Test
-    void aNodeBeforeReleaseEightIsRefusedByNameAndOneOfThatReleasePasses() throws IOException {
-        AtomicReference<String> reply = new AtomicReference<>(HELLO.replace("12", "11"));
+    void aNodeBeforeReleaseNineIsRefusedByNameAndOneOfThatReleasePasses() throws IOException {
+        AtomicReference<String> reply = new AtomicReference<>(HELLO.replace("13", "12"));
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addService(new AdminService((operation, json, principal) ->
                         CompletableFuture.completedFuture(Bytes.utf8(reply.get().replace('\'', '"')))))
                 .build()
                 .start();
         String address = "127.0.0.1:" + server.getPort();
-        String refusal = "the node at " + address + " runs a release before Quorate 0.8; upgrade";
+        String refusal = "the node at " + address + " runs a release before Quorate 0.9; upgrade all nodes";
         try (ClusterCalls calls = new ClusterCalls(List.of(address), Optional.empty(), TIMEOUT, TIMEOUT, line -> {})) {
             assertThatThrownBy(() -> calls.call(address, NodeOps.HELLO, AdminOperation.EMPTY))
                     .hasMessageContaining(refusal);
@@ -84,6 +84,29 @@ class ClusterCallsTest {
                             .node()
                             .value())
                     .isEqualTo("n1");
+        } finally {
+            server.shutdownNow();
+        }
+    }
+
+    @Test
+    void aNodeThatIsStartingOrDoesNotTellItsLevelsIsNotTakenForAnOldOne() throws IOException {
+        AtomicReference<String> reply =
+                new AtomicReference<>(HELLO.replace("'node'", "'problem':'it is starting','node'"));
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .addService(new AdminService((operation, json, principal) ->
+                        CompletableFuture.completedFuture(Bytes.utf8(reply.get().replace('\'', '"')))))
+                .build()
+                .start();
+        String address = "127.0.0.1:" + server.getPort();
+        try (ClusterCalls calls = new ClusterCalls(List.of(address), Optional.empty(), TIMEOUT, TIMEOUT, line -> {})) {
+            assertThat(calls.call(address, NodeOps.HELLO, AdminOperation.EMPTY).problem())
+                    .contains("it is starting");
+
+            reply.set(HELLO.replace("'featureLevels':{'oldest':1,'newest':13},", ""));
+            assertThat(calls.call(address, StatusRequest.STATUS, StatusRequest.ALL)
+                            .featureLevels())
+                    .isEmpty();
         } finally {
             server.shutdownNow();
         }

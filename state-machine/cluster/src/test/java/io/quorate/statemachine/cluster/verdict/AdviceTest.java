@@ -136,11 +136,6 @@ class AdviceTest {
     }
 
     @Test
-    void aBareInspectionOfAnOlderNodeGetsTheUsualWords() {
-        assertThat(Advice.summary(finding(NextAction.INSPECT))).startsWith("Bring back or remove the reader");
-    }
-
-    @Test
     void aSeverityCrossesTheWire() {
         ClusterFinding notice = ofShards(Code.NO_ROOM_FOR_COPY, 1).get(0);
         ReportedFinding sent = AdminJson.read(AdminJson.write(notice.toReport()), ReportedFinding.class);

@@ -13,7 +13,7 @@ import java.util.List;
 
 /** Both sides of the call that completes a shard's archives when it is removed or demoted. Blocking. */
 public final class ArchiveEndings {
-    /** For a command of release 0.5, which does not say how long it waits. */
+    /** For a caller that does not say how long it waits. */
     private static final Duration DEFAULT_WAIT = Duration.ofSeconds(5);
 
     private static final Duration MAX_WAIT = Duration.ofMinutes(10);

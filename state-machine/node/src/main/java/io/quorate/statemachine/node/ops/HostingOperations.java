@@ -15,12 +15,10 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.hosted.ManagedShard;
-import io.quorate.topology.Consensus;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.LogStatus;
-import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -43,21 +41,6 @@ record HostingOperations(LocalNode node, Function<Optional<PeerId>, ShardHost> h
         return EMPTY;
     }
 
-    /**
-     * A command of an earlier build drops the engine from the descriptor, and so opens a Raft replica of a shard that has another
-     * engine. No Raft group of that id exists, so the replica stays empty.
-     */
-    private void removeStrayReplica(ShardDescriptor wanted) throws IOException {
-        Optional<ShardDescriptor> stray = shards().find(wanted.shard())
-                .filter(replica -> replica.status().applied().equals(Lsn.ZERO))
-                .map(ManagedShard::descriptor)
-                .filter(found -> found.groupId().equals(wanted.groupId()))
-                .filter(found -> found.consensus().equals(Consensus.RAFT));
-        if (stray.isPresent() && !wanted.consensus().equals(Consensus.RAFT)) {
-            shards().remove(stray.get(), Optional.empty());
-        }
-    }
-
     ShardOps.Opened openShard(ShardOps.Open request) {
         ShardDescriptor descriptor = request.descriptor();
         if (host.apply(request.peer()).damaged().hasLostVotes(descriptor)) {
@@ -70,7 +53,6 @@ record HostingOperations(LocalNode node, Function<Optional<PeerId>, ShardHost> h
             if (request.found()) {
                 shards().found(descriptor, request.firstState());
             } else {
-                removeStrayReplica(descriptor);
                 shards().join(descriptor, request.firstState());
             }
         } catch (IOException | UncheckedIOException | IllegalArgumentException | StateStoreException | LinkageError e) {
@@ -92,7 +74,7 @@ record HostingOperations(LocalNode node, Function<Optional<PeerId>, ShardHost> h
         return new ShardOps.Campaign(descriptor.shard());
     }
 
-    /** A later generation of the shard stays. Only the removal of the whole shard, and the command of release 0.1, send no index. */
+    /** A later generation of the shard stays. Only the removal of the whole shard sends no index. */
     ShardOps.Closed closeShard(ShardOps.Close request, JsonNode call) {
         ShardDescriptor shard = request.descriptor();
         return remove(shard, call, () -> {

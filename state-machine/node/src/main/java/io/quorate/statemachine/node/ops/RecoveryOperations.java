@@ -35,7 +35,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -150,7 +149,7 @@ public final class RecoveryOperations implements NodeModule {
                 fenced,
                 replicas.reachable(suspects),
                 intent(),
-                Optional.of(knowledge),
+                knowledge,
                 node.shards().damaged().reasons().keySet().stream()
                         .map(ShardId::new)
                         .collect(Collectors.toSet()));
@@ -260,8 +259,8 @@ public final class RecoveryOperations implements NodeModule {
         ShardDescriptor next = declared(request.step(), source -> true);
         if (request.chain().isPresent()) {
             replicas.noteMerged(next, request.chain().get());
-        } else if (request.merged().orElse(true)) {
-            replicas.noteMerged(next, request.index().map(OptionalLong::of).orElse(OptionalLong.empty()));
+        } else if (request.merged()) {
+            replicas.noteMerged(next, request.index());
         }
         return new RecoveryProtocol.Files(
                 chunks.setAsideAfter(next.chunkGroupId(), new Lsn(request.lsn()), next.groupId()));

@@ -110,9 +110,7 @@ final class RouteFindings {
         if (newer.isPresent()) {
             known = newer;
         }
-        return known.flatMap(MetadataCopy::routes)
-                .map(MetadataCopy.Routes::byName)
-                .orElse(Map.of());
+        return known.map(copy -> copy.routes().byName()).orElse(Map.of());
     }
 
     private Optional<MetadataCopy> fetch(ShardHost host, MetadataCopy.Revision revision) {

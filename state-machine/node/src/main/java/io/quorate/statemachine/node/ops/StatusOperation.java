@@ -246,7 +246,7 @@ final class StatusOperation {
                                     .map(ShardRecord::read)
                                     .toList(),
                             local.get(FailoverRecord.KEY).map(state -> state.get(FailoverRecord.POLICY)),
-                            Optional.of(new MetadataCopy.Routes(RouteOperations.present(local)))));
+                            new MetadataCopy.Routes(RouteOperations.present(local))));
         } catch (AdminException e) {
             log.debug("the status lacks the metadata: {}", e.getMessage());
             return Optional.empty();

@@ -5,9 +5,11 @@ import static io.quorate.statemachine.node.ops.NodeOperations.await;
 import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.access.CallerNames;
 import io.quorate.statemachine.client.wire.CallerQuery;
+import io.quorate.statemachine.client.wire.OldestRelease;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.wal.log.Bytes;
@@ -18,7 +20,6 @@ import io.quorate.wal.log.LogTruncatedException;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.SliceLimits;
-import io.quorate.wal.log.VersionSupport;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -35,6 +36,9 @@ public final class TailOperations {
     }
 
     static LogOps.Slice tail(ManagedShard shard, LogOps.Tail request, int maxBytes) {
+        OldestRelease.refusalOfReader(request.featureLevel()).ifPresent(why -> {
+            throw new AdminException(AdminError.UNSUPPORTED, why);
+        });
         SliceLimits limits = DescriptorJson.parse(
                 () -> new SliceLimits(request.maxEntries().orElse(SliceLimits.DEFAULT.maxEntries()), maxBytes));
         long wait = Math.max(0, Math.min(MAX_WAIT_MILLIS, request.waitMillis()));
@@ -52,8 +56,6 @@ public final class TailOperations {
         } catch (IllegalArgumentException e) {
             throw new AdminException("INVALID", e.getMessage(), e);
         }
-        boolean understood = request.featureLevel() >= VersionSupport.EMBEDDING
-                || shard.status().versions().featureLevel() < VersionSupport.EMBEDDING;
         return new LogOps.Slice(
                 slice.next(),
                 slice.entries().stream()
@@ -61,12 +63,7 @@ public final class TailOperations {
                                 it.lsn(),
                                 it.epoch(),
                                 it.timestampMillis(),
-                                understood
-                                        ? it.record()
-                                                .forLevel(request.featureLevel())
-                                                .encoded()
-                                        : OlderReaders.readable(it.record(), shard)
-                                                .encoded()))
+                                it.record().forLevel(request.featureLevel()).encoded()))
                         .toList());
     }
 

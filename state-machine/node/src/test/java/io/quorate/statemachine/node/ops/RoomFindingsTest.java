@@ -2,9 +2,7 @@ package io.quorate.statemachine.node.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.status.NextAction;
-import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.node.ops.RoomFindings.Replica;
 import io.quorate.statemachine.store.health.DiskSpace;
@@ -12,7 +10,6 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RoomFindingsTest {
@@ -48,15 +45,5 @@ class RoomFindingsTest {
                 .isEmpty();
         assertThat(RoomFindings.of(NODE, HALF_FULL, List.of(replica("alone", 1, 20))))
                 .isEmpty();
-    }
-
-    @Test
-    void onlyACallerOfThisReleaseAsksForTheNotice() {
-        assertThat(AdminJson.read(AdminJson.write(Map.of()), StatusRequest.class)
-                        .readsSeverity())
-                .isFalse();
-        assertThat(AdminJson.read(AdminJson.write(StatusRequest.ALL), StatusRequest.class)
-                        .readsSeverity())
-                .isTrue();
     }
 }

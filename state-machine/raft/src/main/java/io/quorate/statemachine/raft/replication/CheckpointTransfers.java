@@ -20,7 +20,7 @@ import org.apache.ratis.util.Timestamp;
 
 /**
  * The leader's side of the transfers to one follower. It invites the follower to fetch a checkpoint, and then has Ratis install that. A
- * follower that refuses the invitation, as release 0.5 does, gets a {@link CheckpointPush}. Failed attempts are paced by a {@link
+ * follower that refuses the invitation, or whose leader is being removed, gets a {@link CheckpointPush}. Failed attempts are paced by a {@link
  * TransferBackoff}.
  *
  * <p>Owned by the sender's thread, which sends heartbeats while the follower fetches; {@link #problem} is for any thread.

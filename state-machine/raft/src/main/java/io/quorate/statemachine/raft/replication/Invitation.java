@@ -9,7 +9,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 
 /**
  * A leader's request that a follower fetch its checkpoint. The leader repeats it until the follower has one. On the wire, four zero bytes
- * precede the components. Other requests have an apply version there, so release 0.5 refuses an invitation.
+ * precede the components. Other requests have an apply version there.
  *
  * @param address where the leader is found
  * @param minIndex the oldest checkpoint that the leader's log continues

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 
 /**
- * A follower's word that its disk has no room for the log. It ends the stream of entries as a trailer, which releases up to 0.6 ignore.
+ * A follower's word that its disk has no room for the log. It ends the stream of entries as a trailer.
  *
  * <pre>
  * version:1 index:8 receivableBytes:8

@@ -104,19 +104,15 @@ class GrpcPeerCallsTest {
     }
 
     @Test
-    void aPeerSaysWhetherItRunsAndOneOfABuildThatDoesNotKnowTheQuestionCountsAsOneThatDoes() throws IOException {
+    void aPeerSaysWhetherItRunsAndAFailureIsNoAnswer() throws IOException {
         for (PeerCalls.Running running : PeerCalls.Running.values()) {
             assertThat(runsAtAPeerThat(call -> CompletableFuture.completedFuture(new long[] {running.ordinal(), 0, 0})))
                     .isEqualTo(running);
         }
-        assertThat(runsAtAPeerThat(call -> {
+        assertThatThrownBy(() -> runsAtAPeerThat(call -> {
                     throw new UnknownOperationException(6);
                 }))
-                .isEqualTo(PeerCalls.Running.RUNS);
-        assertThat(runsAtAPeerThat(call -> {
-                    throw new CorruptFormatException("peer call of unknown operation 6"); // as builds before this one
-                }))
-                .isEqualTo(PeerCalls.Running.RUNS);
+                .hasStackTraceContaining("UNIMPLEMENTED");
         assertThatThrownBy(() -> runsAtAPeerThat(call -> {
                     throw new CorruptFormatException("peer call of 3 bytes is damaged");
                 }))

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * The calls by which nodes compare replicas. Earlier builds refuse the protocol as unknown. Thread-safe.
+ * The calls by which nodes compare replicas. Thread-safe.
  *
  * <pre>
  * request  u8 version 1, sender, recipient, u8 {@link Kind}, body
@@ -39,7 +39,7 @@ record CompareCalls(PeerId self, PeerTransport transport) {
         PIN_OWN,
         /** As a slow {@link #SCAN}, but of one {@link KeyRange}, whose first key and budget follow. */
         SCAN_RANGE,
-        /** A list of reports of {@link OutcomeExchange}, which is answered by those of the same groups. Release 0.7 lacks this kind. */
+        /** A list of reports of {@link OutcomeExchange}, which is answered by those of the same groups.  */
         OUTCOMES
     }
 
@@ -66,15 +66,10 @@ record CompareCalls(PeerId self, PeerTransport transport) {
         });
     }
 
-    /** Returns true if a call failed because the other node's build does not compare replicas. */
+    /** Returns true if a call failed because the other node serves no shards. */
     static boolean isUnsupported(Throwable failure) {
         Status.Code code = Status.fromThrowable(failure).getCode();
         return code == Status.Code.NOT_FOUND || code == Status.Code.UNIMPLEMENTED;
-    }
-
-    /** Returns true if a call reached the other node and was refused there, as one of an unknown kind is. */
-    static boolean isRefused(Throwable failure) {
-        return Status.fromThrowable(failure).getCode() == Status.Code.ABORTED;
     }
 
     static boolean isTimeout(Throwable failure) {

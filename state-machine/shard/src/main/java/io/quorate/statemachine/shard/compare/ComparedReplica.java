@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class ComparedReplica {
     private static final Logger log = LoggerFactory.getLogger(ComparedReplica.class);
 
-    /** This is longer than two rounds of {@link OutcomeExchange}. It passes only if the leader runs an earlier release, or is gone. */
+    /** This is longer than two rounds of {@link OutcomeExchange}. It passes only if the leader is gone. */
     private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(5);
 
     final ManagedShard shard;

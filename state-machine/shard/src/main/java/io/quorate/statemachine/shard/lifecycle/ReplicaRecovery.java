@@ -51,7 +51,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -370,17 +369,11 @@ public final class ReplicaRecovery {
     /**
      * Records that this node's log went into the next generation, which may then replace it.
      *
-     * @param index the end of the merged log. Release 0.2 does not report it, and merges the open logs of the preceding generation
+     * @param index the end of the merged log
      */
-    public synchronized void noteMerged(ShardDescriptor next, OptionalLong index) throws IOException {
-        if (isOpen(next.shard())
-                && lives.served().replica(next.shard()).orElse(null) instanceof ShardReplica old
-                && (index.isPresent()
-                        || old.descriptor().generation().recovered().equals(next.generation()))) {
-            mergedLogs.record(
-                    old.descriptor().groupId(),
-                    next.generation(),
-                    index.orElse(old.group().salvage().extent().last()));
+    public synchronized void noteMerged(ShardDescriptor next, long index) throws IOException {
+        if (isOpen(next.shard()) && lives.served().replica(next.shard()).orElse(null) instanceof ShardReplica old) {
+            mergedLogs.record(old.descriptor().groupId(), next.generation(), index);
         }
     }
 

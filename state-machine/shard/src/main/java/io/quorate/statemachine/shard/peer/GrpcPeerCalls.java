@@ -91,7 +91,7 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
 
     private static final long ASKS = 0;
 
-    /** Refuses a greeting. Earlier builds stop too, but report a second process. */
+    /** Refuses a greeting.  */
     private static final long DECLARED_LOST = 2;
 
     private static final String NODE_ROUTE = "node";
@@ -169,10 +169,7 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
         return call(peer, PeerMessage.Operation.RUNS, group, -1)
                 .thenApply(answer -> answer[0] < 0 || answer[0] >= Running.values().length
                         ? Running.WILL_NOT
-                        : Running.values()[(int) answer[0]])
-                .exceptionallyCompose(failure -> isUnknown(failure)
-                        ? CompletableFuture.completedFuture(Running.RUNS)
-                        : CompletableFuture.failedFuture(failure));
+                        : Running.values()[(int) answer[0]]);
     }
 
     @Override
@@ -189,14 +186,6 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
     @Override
     public CompletableFuture<Long> appliedIndex(Peer peer, UUID group) {
         return call(peer, PeerMessage.Operation.APPLIED, group, -1).thenApply(answer -> answer[0]);
-    }
-
-    /** Builds before the operation answered it as any other failure, with its text. */
-    private static boolean isUnknown(Throwable failure) {
-        Status status = Status.fromThrowable(failure);
-        return status.getCode() == Status.Code.UNIMPLEMENTED
-                || status.getCode() == Status.Code.UNAVAILABLE
-                        && String.valueOf(status.getDescription()).startsWith(UnknownOperationException.TEXT);
     }
 
     /**

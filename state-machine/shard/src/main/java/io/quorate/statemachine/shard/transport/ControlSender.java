@@ -28,7 +28,6 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  */
 final class ControlSender extends ClientCall.Listener<Bytes> {
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
-    private static final Duration AFTER_REFUSAL = Duration.ofSeconds(30);
 
     private record Pending(String route, long deadlineNanos, UnaryCall unary, CompletableFuture<Bytes> answer) {
         void repeat() {
@@ -192,7 +191,7 @@ final class ControlSender extends ClientCall.Listener<Bytes> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        end(status.getCode() == Status.Code.UNIMPLEMENTED ? AFTER_REFUSAL : AFTER_FAILURE);
+        end(AFTER_FAILURE);
     }
 
     /** Returns whether the stream has carried a call since the last check. One that is never accepted counts as unused. */

@@ -22,7 +22,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  *
  * <p>The stream is only a shortcut. A kind of call, its <em>route</em>, uses it after the unary call has succeeded. A call that the stream
  * does not answer with success is repeated as a unary one, so callers see only the failures of those, and must tolerate a repetition.
- * Nodes of earlier releases refuse the stream, and keep getting unary calls. Thread-safe.
+ * Thread-safe.
  */
 public final class ControlStreams implements AutoCloseable {
     /** The name of the gRPC service. Its handlers never block, so a server may run them on its event loops. */

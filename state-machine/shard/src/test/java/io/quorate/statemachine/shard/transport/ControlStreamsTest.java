@@ -165,7 +165,7 @@ class ControlStreamsTest {
     }
 
     @Test
-    void anEarlierReleaseKeepsItsUnaryCalls() throws IOException {
+    void aNodeThatServesNoStreamsKeepsItsUnaryCalls() throws IOException {
         serve(CLUSTER, false);
         assertStaysUnary();
     }

@@ -30,7 +30,7 @@ public record FamilyNote(Side from, UUID root, Family family, Optional<Family.At
      *
      * @param halves whether the shard was split or replaced within its cluster, and the node has a successor that takes writes
      * @param seesHalf whether the node knows of a half that takes writes in any cluster. That is a rival only of a shard that was not split
-     * @param namesake whether the node has a shard of this name that takes writes to an unrelated log; release 0.5 does not say
+     * @param namesake whether the node has a shard of this name that takes writes to an unrelated log
      */
     public record Answer(
             ClusterId cluster,
