@@ -95,12 +95,14 @@ final class NodeDuties implements NodeModule {
     }
 
     /** Runs the duties until their owner stops. */
-    void schedule() {
+    void schedule(NodeStripes stripes, CursorKeyHost cursorKey) {
         DutyRunner runner = new DutyRunner(config.node(), threads);
         addMetadataDuties(runner);
         runner.add("senders", this::updateSenders);
         addMembershipDuties(runner);
         addReports(runner);
+        stripes.addTo(runner, periods);
+        runner.add("cursor-key", withShards("log the key for cursors", cursorKey::poll));
         runner.add("audit", AUDIT_PERIOD, parts.access()::flushAudit);
         config.tls()
                 .ifPresent(files -> runner.add(

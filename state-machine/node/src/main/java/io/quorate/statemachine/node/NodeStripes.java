@@ -10,6 +10,7 @@ import io.quorate.statemachine.node.stripe.ChunkSurveys;
 import io.quorate.statemachine.node.stripe.GrpcChunkNodes;
 import io.quorate.statemachine.node.stripe.StripeKeeper;
 import io.quorate.statemachine.node.watch.ChunkHosts;
+import io.quorate.statemachine.node.watch.DutyRunner;
 import io.quorate.statemachine.raft.NodeConfig;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -71,8 +72,9 @@ final class NodeStripes implements AutoCloseable {
         return new ChunkHealthModule(surveys);
     }
 
-    void start(Periods periods) {
-        keeper.start(periods);
+    void addTo(DutyRunner duties, Periods periods) {
+        duties.add("stripes", periods.stripeCheck(), keeper::keep);
+        duties.add("scrub", periods.stripeCheck(), keeper::check);
     }
 
     /** On the metadata shard's leader, removes the chunks of shards that no longer exist. */

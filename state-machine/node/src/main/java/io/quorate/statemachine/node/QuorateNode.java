@@ -152,7 +152,7 @@ public final class QuorateNode implements AutoCloseable {
     private final ClaimedNode claimed;
     private final EmbeddedClient client;
     private final RouteMembership routes;
-    private final CursorKeyModule cursorKey;
+    private final CursorKeyHost cursorKey;
     /** Serves operators until the node is part of a cluster, and once it was dismissed. Guarded by this. */
     private Server waiting;
 
@@ -344,8 +344,7 @@ public final class QuorateNode implements AutoCloseable {
             modules.attach(new MessageModule(client::another));
             this.routes = new RouteMembership(client::another);
             modules.attach(routes);
-            this.cursorKey = new CursorKeyModule(new ClusterCursorKey(directory.path(), client::another));
-            modules.attach(cursorKey);
+            this.cursorKey = new CursorKeyHost(new ClusterCursorKey(directory.path(), client::another));
             modules.attach(duties);
             this.takeover = extras.shipping().promoteAfter().map(after -> new StandbyTakeover(after, System::nanoTime));
             this.transitions = background.timer(config.node() + "-transition", Stop.INTERRUPT);
@@ -450,8 +449,7 @@ public final class QuorateNode implements AutoCloseable {
             log.info("[{}] waits at {} to become part of a cluster", config.node(), config.listen());
         }
         Preflight.logInBackground(config.node(), background, found -> StartWarnings.collect(config, extras.shipping(), found));
-        duties.schedule();
-        stripes.start(extras.periods());
+        duties.schedule(stripes, cursorKey);
         bootstrap.ifPresent(ClusterBootstrap::start);
     }
 

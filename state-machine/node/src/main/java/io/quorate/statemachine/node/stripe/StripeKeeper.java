@@ -1,14 +1,11 @@
 package io.quorate.statemachine.node.stripe;
 
 import com.codahale.metrics.MetricRegistry;
-import io.quorate.statemachine.client.concurrent.PeriodicWork;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.ScrubOps;
-import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.engine.ThreadOwner;
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.resource.BackgroundRead;
 import io.quorate.wal.stripe.StripedObjects.Listing;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
@@ -24,8 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -124,15 +119,6 @@ public final class StripeKeeper {
         this.sweep = sweep;
         this.nodes = nodes;
         this.shards = shards;
-    }
-
-    /** Calls {@link #keep} and {@link #check} until the owner of its threads stops. Nobody else may call them then. */
-    public void start(Periods periods) {
-        long millis = periods.stripeCheck().toMillis();
-        ScheduledExecutorService worker = threads.timer("stripes", Stop.INTERRUPT);
-        ScheduledExecutorService scrubber = threads.timer("scrub", Stop.INTERRUPT);
-        PeriodicWork.start(worker, "the look after striped objects", this::keep, millis, TimeUnit.MILLISECONDS);
-        PeriodicWork.start(scrubber, "the check of striped objects", this::check, millis, TimeUnit.MILLISECONDS);
     }
 
     /** Sets who is told what each scrub has left. */
