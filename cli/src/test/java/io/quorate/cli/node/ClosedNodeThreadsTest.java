@@ -34,7 +34,8 @@ class ClosedNodeThreadsTest {
 
     /** The threads that the JDK and the libraries share among all nodes and clients of a process. */
     private static final String SHARED =
-            "ForkJoinPool\\.commonPool.*|process reaper|Keep-Alive-Timer|grpc-default-executor.*|awaitility-.*";
+            "ForkJoinPool\\.commonPool.*|process reaper|Keep-Alive-Timer|grpc-default-executor.*|awaitility-.*"
+                    + "|ForkJoinPool-\\d+-(worker-\\d+|delayScheduler)|VirtualThread-unblocker|.*Poller";
 
     private final List<Integer> ports = FreePorts.pick(2);
     private final String address = "127.0.0.1:" + ports.get(0);
@@ -43,9 +44,9 @@ class ClosedNodeThreadsTest {
     @TempDir
     private Path directory;
 
-    /** Leaves a timer and a task behind when it stops. */
+    /** Leaves a timer, a task and a virtual thread behind when it stops. */
     private static final class Forgetful implements NodeModule {
-        private final CountDownLatch ended = new CountDownLatch(1);
+        private final CountDownLatch ended = new CountDownLatch(2);
 
         @Override
         public void start(ModuleContext node) {
@@ -53,6 +54,7 @@ class ClosedNodeThreadsTest {
             node.threads()
                     .task("forgotten-task", Stop.INTERRUPT, this::parkUntilInterrupted)
                     .start();
+            node.threads().startVirtual("forgotten-virtual", this::parkUntilInterrupted);
         }
 
         private void parkUntilInterrupted() {

@@ -247,15 +247,22 @@ public final class ClusterApi implements NodeModule {
         return route(method, path, declared.role(), Lane.ADMIN, all, operation);
     }
 
+    /** The server's threads write the audit log and compress the answer, but do not wait for the cluster. */
     private HttpRoute route(
             String method, String path, AccessRole role, Lane lane, Set<String> parameters, Operation operation) {
-        return new HttpRoute(method, PREFIX + path, Optional.of(role), lane, parameters, call -> {
-            try {
-                return operation.answer(gateway(), call);
-            } catch (KvWriteException | ReadUnavailableException e) {
-                throw ApiErrors.translate(e);
-            }
+        return new HttpRoute(method, PREFIX + path, Optional.of(role), lane, parameters, true, false, call -> {
+            ClusterGateway cluster = gateway();
+            return cluster.answer(() -> answer(operation, cluster, call))
+                    .whenCompleteAsync((_, _) -> {}, call.executor());
         });
+    }
+
+    private static HttpReply answer(Operation operation, ClusterGateway cluster, HttpCall call) {
+        try {
+            return operation.answer(cluster, call);
+        } catch (KvWriteException | ReadUnavailableException e) {
+            throw ApiErrors.translate(e);
+        }
     }
 
     private HttpRoute read(String method, String path, Set<String> parameters, DataOperation operation) {

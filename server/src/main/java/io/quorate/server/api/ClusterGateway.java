@@ -6,6 +6,7 @@ import io.quorate.failover.procedure.OperationFailure;
 import io.quorate.server.api.ApiViews.TopologyView;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
+import io.quorate.server.http.HttpReply;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.client.BackPressure;
 import io.quorate.statemachine.client.CallRouting;
@@ -46,6 +47,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
 /** The connections through which the routes reach the cluster. Thread-safe; its methods block, except those that return a future. */
@@ -64,6 +66,8 @@ final class ClusterGateway implements AutoCloseable {
     private final RemoteShards remote = new RemoteShards(this::lookUp, System::nanoTime);
     private final CallForms forms = new CallForms();
     private final ExecutorService lookups;
+    /** The lanes of the HTTP server bound their number. */
+    private final Executor requests;
     /** The handles of the newest client. Changed only under this object's lock. */
     private final Map<ShardId, ShardTarget> targets = new ConcurrentHashMap<>();
 
@@ -78,6 +82,7 @@ final class ClusterGateway implements AutoCloseable {
         this.survey = new TopologySurvey(node);
         this.changes = new ChangeFeeds(() -> openAdmin(KEY_TIMEOUT), node.threads());
         this.lookups = node.threads().pool("http-lookup", MAX_LOOKUPS, 0, Stop.INTERRUPT);
+        this.requests = node.threads().virtualThreads("http-admin");
     }
 
     private ClusterAdmin openAdmin(Duration timeout) {
@@ -88,6 +93,15 @@ final class ClusterGateway implements AutoCloseable {
     static HttpProblem notServing() {
         return new HttpProblem(
                 503, "NOT_SERVING", "this node is starting, is stopping or is not in a cluster; /ready tells which");
+    }
+
+    /** Answers a request that waits for other nodes, on a virtual thread. */
+    CompletableFuture<HttpReply> answer(Supplier<HttpReply> request) {
+        try {
+            return CompletableFuture.supplyAsync(request, requests);
+        } catch (RejectedExecutionException stopped) {
+            throw notServing();
+        }
     }
 
     ChangeFeeds changes() {

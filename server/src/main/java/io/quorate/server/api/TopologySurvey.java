@@ -17,7 +17,6 @@ import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.node.ops.ModuleContext;
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.membership.MemberState;
 import io.quorate.wal.membership.MemberStatus;
 import io.quorate.wal.resource.Slowdown;
@@ -32,7 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -53,8 +52,8 @@ final class TopologySurvey implements AutoCloseable {
 
     private final ModuleContext node;
     private final ClusterCalls calls;
-    /** At most one thread for each node, and one for the planner. */
-    private final ExecutorService threads;
+    /** At most one thread for each node, one for the planner, and one for {@link #recent}. */
+    private final Executor threads;
 
     private final AtomicBoolean invalid = new AtomicBoolean(true);
     private volatile Set<String> discovered = Set.of();
@@ -79,7 +78,7 @@ final class TopologySurvey implements AutoCloseable {
     TopologySurvey(ModuleContext node) {
         this.node = node;
         this.calls = node.connector().open(List.of(node.address()), ClusterCalls.STEP, progress -> {});
-        this.threads = calls.threads().cachedPool("http-survey", Stop.INTERRUPT);
+        this.threads = calls.threads().virtualThreads("http-survey");
         this.planner = new RepeatedCall<>(threads, System::nanoTime);
         calls.binding().bind(node.cluster());
     }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Serves a description of the JVM, the metrics and a thread dump. */
@@ -45,12 +46,14 @@ public final class RuntimeSupport implements NodeModule {
 
     @Override
     public void start(ModuleContext node) {
+        List<ThreadOwner> owners =
+                List.of(node.threads(), node.shards().executors().threads());
         node.serve(
                 SupportOps.RUNTIME,
                 limit -> new SupportOps.RuntimeReport(
                         Excerpt.head(jvm(), limit.bytes()),
                         Excerpt.head(metricLines(), limit.bytes()),
-                        Excerpt.head(threads(node.self()), limit.bytes())));
+                        Excerpt.head(threads(node.self(), owners), limit.bytes())));
     }
 
     private static List<String> jvm() {
@@ -84,7 +87,7 @@ public final class RuntimeSupport implements NodeModule {
     }
 
     /** An application may name any thread after its requests, so only the names that the node or its libraries gave are shown. */
-    static List<String> threads(PeerId self) {
+    static List<String> threads(PeerId self, List<ThreadOwner> owners) {
         Pattern ratis = Pattern.compile(Pattern.quote(self.toString()) + "[\\w.@>-]*");
         Map<Long, String> names = new HashMap<>();
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
@@ -104,11 +107,21 @@ public final class RuntimeSupport implements NodeModule {
             if (thread.getLockOwnerId() >= 0) {
                 text.append(" owned by #").append(thread.getLockOwnerId());
             }
-            Stream.of(thread.getStackTrace())
-                    .forEach(frame -> text.append("\n\tat ").append(frame));
-            dump.add(text.append('\n').toString());
+            dump.add(text + frames(thread.getStackTrace()));
         }
+        owners.stream()
+                .flatMap(owner -> owner.liveVirtualThreads().stream())
+                .distinct()
+                .forEach(thread -> dump.add("\"" + thread.getName() + "\" #" + thread.threadId() + " virtual "
+                        + thread.getState() + frames(thread.getStackTrace())));
         return dump;
+    }
+
+    private static String frames(StackTraceElement[] stack) {
+        return Stream.of(stack)
+                .limit(MAX_FRAMES)
+                .map(frame -> "\n\tat " + frame)
+                .collect(Collectors.joining("", "", "\n"));
     }
 
     @Override

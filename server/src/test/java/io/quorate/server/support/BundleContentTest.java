@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -106,8 +107,24 @@ class BundleContentTest {
         assertThat(dump.get(1, TimeUnit.MINUTES)).contains("\"n1-apply-1\"").doesNotContain("secret");
     }
 
-    private static String threads() {
-        return String.join("", RuntimeSupport.threads(PeerId.parse("n1.d2d313146fa15646")));
+    @Test
+    void theDumpHasTheVirtualThreadsOfTheWholeNodeButNotThoseOfTheProgram() throws Exception {
+        ThreadOwner node = new ThreadOwner();
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        Thread.ofVirtual().name("secret").start(end::join);
+        FutureTask<String> dump = new FutureTask<>(() -> threads(node.child()));
+        node.child().startVirtual("http-admin", dump);
+        try {
+            assertThat(dump.get(1, TimeUnit.MINUTES))
+                    .containsPattern("\"http-admin\" #\\d+ virtual RUNNABLE\n\tat ")
+                    .doesNotContain("secret");
+        } finally {
+            end.complete(null);
+        }
+    }
+
+    private static String threads(ThreadOwner... owners) {
+        return String.join("", RuntimeSupport.threads(PeerId.parse("n1.d2d313146fa15646"), List.of(owners)));
     }
 
     @Test

@@ -278,6 +278,12 @@ public final class ThreadOwner {
         return thread instanceof Owned owned ? Optional.of(owned.givenName) : Optional.empty();
     }
 
+    /** Returns the virtual threads of this owner, its ancestors and their descendants, which the JDK's lists of threads leave out. */
+    public List<Thread> liveVirtualThreads() {
+        return parent.map(ThreadOwner::liveVirtualThreads)
+                .orElseGet(() -> running.stream().filter(Thread::isVirtual).toList());
+    }
+
     public boolean isStopped() {
         return stopped;
     }
