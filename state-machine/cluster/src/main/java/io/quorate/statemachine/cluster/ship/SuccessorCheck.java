@@ -3,7 +3,6 @@ package io.quorate.statemachine.cluster.ship;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.statemachine.store.hosted.SlotStatus;
 import io.quorate.wal.engine.ThreadOwner;
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
@@ -11,7 +10,6 @@ import io.quorate.wal.ship.ForkSearch.Match;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShipAnswer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +17,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -51,24 +48,34 @@ final class SuccessorCheck {
      * @param successor where it is, if that is known apart from the slots
      */
     Optional<String> objection(Optional<ShipTarget> successor, ThreadOwner threads) {
-        ExecutorService pool = threads.cachedPool("ask-successor", Stop.INTERRUPT);
+        List<ShipTarget> targets = targets(successor);
+        int count = targets.stream().mapToInt(it -> it.addresses().size()).sum();
+        if (count == 0) {
+            return Optional.of("the shard has no slot that names its successor");
+        }
+        ThreadOwner calls = threads.child();
         try {
-            CompletionService<Optional<String>> answers = new ExecutorCompletionService<>(pool);
-            List<Future<Optional<String>>> asked = new ArrayList<>();
-            for (ShipTarget target : targets(successor)) {
-                target.addresses().forEach(address -> asked.add(answers.submit(() -> objectionAt(target, address))));
+            int checksum = source(targets.getFirst()).checksum(last); // This may read the disk.
+            CompletionService<Optional<String>> answers =
+                    new ExecutorCompletionService<>(calls.virtualThreads("ask-successor"));
+            for (ShipTarget target : targets) {
+                target.addresses().forEach(address -> answers.submit(() -> objectionAt(target, address, checksum)));
             }
-            return asked.isEmpty()
-                    ? Optional.of("the shard has no slot that names its successor")
-                    : objectionOfAll(answers, asked.size());
+            return objectionOfAll(answers, count);
+        } catch (ReadUnavailableException e) {
+            return Optional.of(e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ReadUnavailableException(RejectReason.UNAVAILABLE, "the node is stopping");
         } catch (ExecutionException e) {
             throw new IllegalStateException("asking the successor failed", e.getCause());
         } finally {
-            pool.shutdownNow();
+            calls.stop();
         }
+    }
+
+    private SlotSource source(ShipTarget target) {
+        return new SlotSource(shard, "successor", target.toString());
     }
 
     /** A slot may lead to the copy of a drill, or to the standby of a half, so the slots count only if the lineage knows no successor. */
@@ -101,8 +108,8 @@ final class SuccessorCheck {
         return Optional.of(String.join("; ", objections));
     }
 
-    private Optional<String> objectionAt(ShipTarget target, String first) {
-        SlotSource source = new SlotSource(shard, "successor", target.toString());
+    private Optional<String> objectionAt(ShipTarget target, String first, int checksum) {
+        SlotSource source = source(target);
         String address = first;
         try {
             ShipAnswer answer = ask(source, target, address);
@@ -112,7 +119,7 @@ final class SuccessorCheck {
                 answer = ask(source, target, address);
             }
             String prefix = address + ": ";
-            return objectionTo(answer, shard.shipping().standing().history(), last, source.checksum(last))
+            return objectionTo(answer, shard.shipping().standing().history(), last, checksum)
                     .map(why -> prefix + why);
         } catch (StandbyLostException | ReadUnavailableException e) {
             return Optional.of(address + ": " + e.getMessage());

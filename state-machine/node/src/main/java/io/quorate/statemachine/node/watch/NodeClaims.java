@@ -14,7 +14,6 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ThreadOwner;
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.membership.MemberState;
 import io.quorate.wal.membership.MemberStatus;
 import io.quorate.wal.membership.MembershipService;
@@ -25,7 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Greets the addresses at which this cluster's nodes have stopped answering, and claims a node there that has lost its disk and bootstraps a
- * cluster. Each address has one call at a time, on a thread that ends when it is idle. Thread-safe; never blocks.
+ * cluster. Each address has one call at a time, on a virtual thread. Thread-safe; never blocks.
  */
 public final class NodeClaims {
     private static final Logger log = LoggerFactory.getLogger(NodeClaims.class);
@@ -46,7 +46,7 @@ public final class NodeClaims {
 
     private final Optional<BootstrapPlan> plan;
     private final AdminClient nodes;
-    private final ExecutorService threads;
+    private final Executor threads;
 
     /** The last call to each address, which completes with the time of the next. Guarded by this. */
     private final Map<String, CompletableFuture<Long>> calls = new HashMap<>();
@@ -56,7 +56,7 @@ public final class NodeClaims {
     public NodeClaims(NodeId self, Optional<BootstrapPlan> plan, AdminConnector connector, ThreadOwner owner) {
         this.plan = plan;
         this.nodes = connector.shared();
-        this.threads = owner.cachedPool(self + "-claim", Stop.INTERRUPT);
+        this.threads = owner.virtualThreads(self + "-claim");
     }
 
     /** Begins the calls that are due. */
@@ -104,14 +104,12 @@ public final class NodeClaims {
     }
 
     private CompletableFuture<Long> start(String address, Supplier<NodeClaim> claim) {
-        return threads.isShutdown()
-                ? CompletableFuture.completedFuture(System.nanoTime())
-                : CompletableFuture.supplyAsync(() -> call(address, claim), threads)
-                        .exceptionally(failure -> {
-                            log.debug("the node at {} cannot be greeted: {}", address, failure.toString());
-                            return AFTER_CLAIM;
-                        })
-                        .thenApply(pause -> System.nanoTime() + pause.toNanos());
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> call(address, claim).toNanos() + System.nanoTime(), threads);
+        } catch (RejectedExecutionException stopped) {
+            return CompletableFuture.completedFuture(System.nanoTime());
+        }
     }
 
     /** Returns the pause before the next call. */
@@ -132,6 +130,9 @@ public final class NodeClaims {
         } catch (AdminException e) {
             log.debug("the node at {} is not claimed: {}", address, e.getMessage());
             return Attempts.isSilence(e) ? Duration.ZERO : AFTER_CLAIM;
+        } catch (RuntimeException | Error e) {
+            log.debug("the node at {} cannot be greeted: {}", address, e.toString());
+            return AFTER_CLAIM;
         }
     }
 }

@@ -27,7 +27,6 @@ import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.resource.BackgroundRead;
-import io.quorate.wal.resource.TaskThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +45,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -100,6 +101,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Executor loop;
     private final Executor verifiers;
+    private final Semaphore verifyPermits = new Semaphore(VERIFY_THREADS, true);
     private final Executor scheduled;
     private final LogExchange logs;
     private final OutcomeExchange outcomes;
@@ -117,7 +119,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
         this.threads = owner.child();
         this.calls = new CompareCalls(host.self(), transport);
         this.loop = pool("compare", 1);
-        this.verifiers = pool("verify", VERIFY_THREADS);
+        this.verifiers = threads.virtualThreads(host.self().node() + "-verify", MAX_QUEUED);
         this.scheduled = pool("compare-states", 1);
         this.logs = new LogExchange(calls, loop);
         this.outcomes = new OutcomeExchange(calls, loop);
@@ -369,13 +371,24 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
         ComparedReplica replica = replicas.get(group);
         if (!verifying.containsKey(id) && replica != null && replica.isServed() && !replica.isStopped()) {
             StateComparison comparison = StateComparison.ofWholeState(calls, replica, closed);
-            Verifying begun = new Verifying(
-                    comparison::progress, CompletableFuture.supplyAsync(() -> run(comparison), verifiers));
+            Verifying begun = new Verifying(comparison::progress, new CompletableFuture<>());
+            verifiers.execute(() -> coordinate(id, comparison, begun.result));
             verifying.put(id, begun);
-            begun.result.whenCompleteAsync(
-                    (result, failure) -> verifying.remove(id), TaskThreads.after(Duration.ofMinutes(1)));
         }
         return Optional.ofNullable(verifying.get(id));
+    }
+
+    /** It only waits for the replicas, which read on other threads. The result stays for a minute, so that the operator can fetch it. */
+    private void coordinate(String id, StateComparison comparison, CompletableFuture<ShardVerification> result) {
+        try {
+            verifyPermits.acquire();
+            result.completeAsync(() -> run(comparison), Runnable::run);
+            verifyPermits.release();
+            closed.await(1, TimeUnit.MINUTES);
+        } catch (InterruptedException stopped) {
+            result.completeExceptionally(stopped);
+        }
+        verifying.remove(id);
     }
 
     @Override
