@@ -331,7 +331,7 @@ public final class ClusterAdmin implements AutoCloseable {
                         found.shard(),
                         old,
                         address,
-                        () -> new PeerReplacement(calls, members, progress, asFound, old).by(address));
+                        () -> new ShardMove(calls, members, progress, asFound, old).by(address));
     }
 
     /**
@@ -343,7 +343,7 @@ public final class ClusterAdmin implements AutoCloseable {
      */
     public ShardMembers replacePeer(ShardMembers expected, NodeId old, String address) {
         MemberCondition condition = new MemberCondition(expected, MemberCondition.Scope.MEMBERS);
-        return new PeerReplacement(calls, members, progress, condition, old).by(address);
+        return new ShardMove(calls, members, progress, condition, old).by(address);
     }
 
     /** Makes an observer of a shard a voter, once it has caught up. */

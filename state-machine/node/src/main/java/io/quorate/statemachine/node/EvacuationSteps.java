@@ -122,7 +122,7 @@ public final class EvacuationSteps {
             boolean promotable =
                     member.role() == Role.OBSERVER && replica.leaving().role() == Role.VOTER;
             if (member.id().equals(peer) && !promotable && !replica.successors().contains(member)) {
-                throw PeerReplacement.alreadyAMember(replica.shard().shard(), node, peer.node());
+                throw ShardMove.alreadyAMember(replica.shard().shard(), node, peer.node());
             }
         }
     }

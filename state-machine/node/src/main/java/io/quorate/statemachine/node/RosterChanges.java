@@ -116,10 +116,10 @@ final class RosterChanges {
         }
         Optional<Peer> leaving = seen.on(old).filter(peer -> !peer.id().equals(newcomer.id()));
         if (leaving.isEmpty() && !seen.has(newcomer.id())) {
-            throw PeerReplacement.notAMember(shard.shard(), old);
+            throw ShardMove.notAMember(shard.shard(), old);
         }
         if (leaving.isPresent() && seen.has(newcomer.id()) && !successorOf(old).equals(Optional.of(newcomer))) {
-            throw PeerReplacement.alreadyAMember(
+            throw ShardMove.alreadyAMember(
                     shard.shard(), old, newcomer.id().node());
         }
         boolean wiped = leaving.isPresent() && newcomer.id().node().equals(old);
@@ -163,7 +163,7 @@ final class RosterChanges {
     void renew(Peer member, boolean writesKept) {
         ReplicaRoster before = read();
         NodeId node = member.id().node();
-        Peer listed = before.on(node).orElseThrow(() -> PeerReplacement.notAMember(shard.shard(), node));
+        Peer listed = before.on(node).orElseThrow(() -> ShardMove.notAMember(shard.shard(), node));
         ReplicaRoster after = decide(
                 new MemberOps.Edit(
                         Optional.of(listed), Optional.of(node), Optional.empty(), Optional.of(before.version())),

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * <p>The metadata lists the old member, and not the newcomer, until the last step. That is how a repeated call recognizes an interrupted
  * replacement. Blocking; an instance serves one call.
  */
-final class PeerReplacement {
+final class ShardMove {
     private static final int MAX_ATTEMPTS = 3;
 
     private final ClusterCalls calls;
@@ -36,7 +36,7 @@ final class PeerReplacement {
     private final ShardId shard;
     private final NodeId old;
 
-    PeerReplacement(
+    ShardMove(
             ClusterCalls calls,
             MemberChanges changes,
             Consumer<String> progress,
