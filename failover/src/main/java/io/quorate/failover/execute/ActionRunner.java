@@ -21,6 +21,7 @@ import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ShardMembers;
+import io.quorate.statemachine.node.ShardMove;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
@@ -100,14 +101,8 @@ final class ActionRunner implements AutoCloseable {
         return new ShardMembers(shard.id(), shard.generation(), Set.copyOf(shard.members()));
     }
 
-    /** Asks the metadata for a gossip shard, and the leader for any other. */
     private ShardMembers currentMembers() {
-        ShardId id = expected().shard();
-        return store.read().cluster().shards().stream()
-                .filter(shard -> shard.multiMaster() && shard.id().equals(id))
-                .map(shard -> new ShardMembers(id, shard.generation(), Set.copyOf(shard.recorded())))
-                .findFirst()
-                .orElseGet(() -> admin.members(id));
+        return ShardMove.members(admin, expected().shard());
     }
 
     private void checkUnchanged(ShardMembers actual) {
@@ -190,7 +185,6 @@ final class ActionRunner implements AutoCloseable {
                         : admin.addPeer(expected(), target.address(), target.role()));
     }
 
-    /** Removing a node that is not a member waits for a change in progress, and then records the members in the metadata. */
     private void withdraw() {
         FailoverDecision open = fencedBy(confirm());
         ShardMembers members = currentMembers();
@@ -198,10 +192,9 @@ final class ActionRunner implements AutoCloseable {
         PeerId target = action.target().orElseThrow().id();
         if (FailoverLedger.removesTarget(open, action.shard().orElseThrow())
                 && (members.peers().stream().map(Peer::id).anyMatch(target::equals) || isOutsider(target))) {
-            members = NodeModules.removeKeepingPlace(admin, members, target.node());
+            members = ShardMove.drop(admin, members, target.node());
         } else if (isOutsider(action.peer())) {
-            members =
-                    NodeModules.removeKeepingPlace(admin, members, action.peer().node());
+            members = ShardMove.drop(admin, members, action.peer().node());
         }
         conclude(open, members);
     }
@@ -237,7 +230,7 @@ final class ActionRunner implements AutoCloseable {
         confirm();
         checkUnchanged(currentMembers());
         if (isOutsider(action.peer())) {
-            NodeModules.removeKeepingPlace(admin, expected(), action.peer().node());
+            ShardMove.drop(admin, expected(), action.peer().node());
             checkDeleted();
         }
         store.update(now ->

@@ -113,10 +113,11 @@ public final class ModelEvacuation implements Procedure<Result> {
         Begun begun = state.begun().get(0);
         List<ShardMembers> shards = members.all();
         Optional<ShardMembers> now = find(shards, begun.move().shard());
-        if (now.filter(it -> EvacuationState.mayWithdraw(begun, node, it)).isEmpty()) {
+        NodeId target = begun.move().target();
+        if (now.filter(it -> ShardMove.mayWithdraw(begun.before(), node, target, it))
+                .isEmpty()) {
             return move(begun, shards);
         }
-        NodeId target = begun.move().target();
         return now.get().on(target).isEmpty()
                 ? record(state.dropping(begun.move().shard()))
                 : new NextStep.Act<>(

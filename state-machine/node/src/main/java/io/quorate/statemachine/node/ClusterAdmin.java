@@ -320,18 +320,7 @@ public final class ClusterAdmin implements AutoCloseable {
      *     the shard; {@link ShardMembers#CHANGED} if another caller changes the members meanwhile
      */
     public ShardMembers replacePeer(ShardId shard, NodeId old, String address) {
-        return replaceAsFound(members(shard), old, address);
-    }
-
-    /** The same for members that were read earlier. A leader that cannot compare them is accepted. */
-    ShardMembers replaceAsFound(ShardMembers found, NodeId old, String address) {
-        MemberCondition asFound = new MemberCondition(found, MemberCondition.Scope.GENERATION);
-        return new CompletedChanges(calls, progress)
-                .replacePeer(
-                        found.shard(),
-                        old,
-                        address,
-                        () -> new ShardMove(calls, members, progress, asFound, old).by(address));
+        return new ShardMove(this, members(shard), old).finishAsFound(address);
     }
 
     /**
@@ -342,8 +331,7 @@ public final class ClusterAdmin implements AutoCloseable {
      *     compare
      */
     public ShardMembers replacePeer(ShardMembers expected, NodeId old, String address) {
-        MemberCondition condition = new MemberCondition(expected, MemberCondition.Scope.MEMBERS);
-        return new ShardMove(calls, members, progress, condition, old).by(address);
+        return new ShardMove(this, expected, old).finish(address);
     }
 
     /** Makes an observer of a shard a voter, once it has caught up. */

@@ -1,10 +1,7 @@
 package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.node.EvacuationReport.Move;
-import io.quorate.topology.NodeId;
-import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
-import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.util.ArrayList;
@@ -96,16 +93,6 @@ public record EvacuationState(
 
     Optional<Begun> begunIn(ShardId shard) {
         return begun.stream().filter(it -> it.move().shard().equals(shard)).findFirst();
-    }
-
-    /** Returns whether an abort takes the newcomer of a Raft or Paxos shard out again. Otherwise only finishing restores the voters. */
-    static boolean mayWithdraw(Begun move, NodeId old, ShardMembers now) {
-        Optional<Peer> leaving = move.before().on(old);
-        Optional<Role> newcomer = now.on(move.move().target()).map(Peer::role);
-        return !move.move().target().equals(old)
-                && leaving.isPresent()
-                && now.on(old).equals(leaving)
-                && newcomer.filter(Role::votes).isEmpty();
     }
 
     EvacuationState checked(ChunkUse before, Optional<PeerId> successor) {

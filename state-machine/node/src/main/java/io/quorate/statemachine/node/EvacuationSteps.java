@@ -204,10 +204,7 @@ public final class EvacuationSteps {
 
     /** The condition keeps a late call from removing a replica that was added since the survey. */
     private ShardMembers deleteLeftover(ShardId shard) {
-        ShardMembers members =
-                admin.find(shard).consensus().isMultiMaster() ? survey.recorded(shard) : admin.members(shard);
-        MemberCondition absent = new MemberCondition(members.without(node), MemberCondition.Scope.MEMBERS);
-        return admin.memberChanges().remove(absent, node, MemberChanges.Purpose.REPLACE);
+        return ShardMove.drop(admin, ShardMove.members(admin, shard).without(node), node);
     }
 
     private void choose(ShardId shard) {
@@ -282,7 +279,7 @@ public final class EvacuationSteps {
             if (survey.peerOn(move.target()).isPresent()) {
                 survey.awaitAny(List.of(move.target()));
             }
-            replace(begun);
+            new ShardMove(admin, begun.before(), node).finishAsFound(move.address());
         } catch (AdminException e) {
             rethrowIfFinal(e);
             if (!chosenHere.contains(shard)
@@ -297,10 +294,6 @@ public final class EvacuationSteps {
         }
         record(state.finishing(move));
         tried.add(new Step(Kind.DELETE_LEFTOVER, shard));
-    }
-
-    private ShardMembers replace(Begun begun) {
-        return admin.replaceAsFound(begun.before(), node, begun.move().address());
     }
 
     private void moveChunks(ShardId shard) {
@@ -382,44 +375,8 @@ public final class EvacuationSteps {
 
     private EvacuationState settle(Begun begun) {
         Move move = begun.move();
-        ShardDescriptor shard = admin.find(move.shard());
-        if (!shard.generation().equals(begun.before().generation())) {
-            return state.dropping(move.shard());
-        }
-        boolean gossip = shard.consensus().isMultiMaster();
-        if (!gossip) { // A promotion that is under way takes the newcomer out of the members for a moment.
-            survey.peerOn(move.target())
-                    .ifPresent(peer -> JoiningPeer.awaitInOrOut(
-                            admin.calls(), move.shard(), peer, admin.calls().deadline()));
-        }
-        ShardMembers now = gossip ? survey.recorded(move.shard()) : admin.members(move.shard());
-        if (gossip ? !mayWithdrawFromGossip(move, now) : !EvacuationState.mayWithdraw(begun, node, now)) {
-            admin.progress()
-                    .accept("shard " + move.shard() + " is past its point of no return, so its move is finished");
-            replace(begun);
-            return state.finishing(move);
-        }
-        if (gossip || begun.before().on(move.target()).isEmpty()) {
-            admin.progress().accept(move.target() + " leaves shard " + move.shard() + " again");
-            admin.memberChanges()
-                    .remove(
-                            new MemberCondition(now, MemberCondition.Scope.MEMBERS),
-                            move.target(),
-                            MemberChanges.Purpose.REPLACE);
-        }
-        return state.dropping(move.shard());
-    }
-
-    /** A newcomer that has caught up, or that does not say, may have writes of its own and the old replica's last ones. */
-    private boolean mayWithdrawFromGossip(Move move, ShardMembers now) {
-        Optional<Peer> target = now.on(move.target());
-        return !keepsName()
-                && now.on(node).isPresent()
-                && (target.isEmpty()
-                        || admin.calls()
-                                .replicaOn(move.shard(), target.get())
-                                .filter(status -> !status.peers().contains(target.get()))
-                                .isPresent());
+        boolean finished = new ShardMove(admin, begun.before(), node).abort(move.target(), move.address());
+        return finished ? state.finishing(move) : state.dropping(move.shard());
     }
 
     private <T> Optional<T> attempt(String subject, Supplier<T> step) {

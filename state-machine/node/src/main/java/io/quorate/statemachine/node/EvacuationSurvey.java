@@ -103,16 +103,6 @@ final class EvacuationSurvey {
         return nodes.get(node).chunks();
     }
 
-    /** Returns a shard's members as the metadata listed them. */
-    ShardMembers recorded(ShardId id) {
-        return shards(ShardRecord.State.ACTIVE).stream()
-                .filter(shard -> shard.shard().equals(id))
-                .map(shard -> new ShardMembers(id, shard.generation(), Set.copyOf(shard.peers())))
-                .findFirst()
-                .orElseThrow(
-                        () -> new AdminException(AdminError.UNKNOWN_SHARD, "no shard '" + id + "' in the cluster"));
-    }
-
     /** Reads the metadata again, and returns whether the node is a member of a shard that was created since. */
     boolean missesShard() {
         List<ShardId> known =
@@ -139,8 +129,9 @@ final class EvacuationSurvey {
         for (ShardDescriptor shard : shards(ShardRecord.State.ACTIVE)) {
             List<Peer> members = members(shard);
             memberAmong(members)
-                    .ifPresent(
-                            leaving -> replicas.add(new Replica(shard, leaving, members, successors(shard, members))));
+                    .map(leaving ->
+                            new Replica(shard, leaving, members, ShardMove.successors(admin, shard, members, node)))
+                    .ifPresent(replicas::add);
         }
         return replicas;
     }
@@ -170,16 +161,6 @@ final class EvacuationSurvey {
         return List.copyOf(members.values());
     }
 
-    private List<Peer> successors(ShardDescriptor shard, List<Peer> members) {
-        if (shard.consensus().isMultiMaster()) {
-            ShardMembers recorded = new ShardMembers(shard.shard(), shard.generation(), Set.copyOf(members));
-            MemberCondition condition = new MemberCondition(recorded, MemberCondition.Scope.GENERATION);
-            return new RosterChanges(admin.calls(), shard, condition, admin.progress())
-                    .successorOf(node).stream().toList();
-        }
-        return members.stream().filter(peer -> !shard.peers().contains(peer)).toList();
-    }
-
     /**
      * Chooses the node that takes over a replica: the one that has begun to, or else the best candidate.
      *
@@ -194,7 +175,7 @@ final class EvacuationSurvey {
                             .noneMatch(known -> known.id().equals(peer.id())))
                     .forEach(members::add);
         }
-        NodeId target = successors(seen.shard(), members).stream()
+        NodeId target = ShardMove.successors(admin, seen.shard(), members, node).stream()
                 .map(peer -> peer.id().node())
                 .filter(other -> !other.equals(node) && answers(other))
                 .findFirst()

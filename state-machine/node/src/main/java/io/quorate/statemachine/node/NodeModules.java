@@ -57,15 +57,6 @@ public final class NodeModules {
         return admin.calls();
     }
 
-    /** As {@link ClusterAdmin#removePeer(ShardMembers, NodeId)}, but the shard should still have as many voters as before. */
-    public static ShardMembers removeKeepingPlace(ClusterAdmin admin, ShardMembers expected, NodeId node) {
-        return admin.memberChanges()
-                .remove(
-                        new MemberCondition(expected, MemberCondition.Scope.MEMBERS),
-                        node,
-                        MemberChanges.Purpose.REPLACE);
-    }
-
     /** As {@link ClusterAdmin#removePeer(ShardId, NodeId)}, for a member whose writes an operator has agreed to give up. */
     public static void removeLost(ClusterAdmin admin, ShardId shard, NodeId node) {
         admin.memberChanges().removeLost(shard, node);

@@ -19,16 +19,18 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Replaces one member of a shard by a newcomer in the same role. The newcomer catches up as an observer. The voters then change twice, by
- * one peer each, because Ratis cannot safely exchange two voters at once. A failed member leaves first and a healthy one last, so the
- * configuration in between tolerates as many further failures as the original one.
+ * Finishes or withdraws the move of a replica from one node to another. Failover, evacuations and repairs choose a move and remember
+ * their choice, but not how far it has come. That follows from the shard's record, which lists the old member, and not the newcomer,
+ * until the last step. So any caller may continue a move, and a change that comes second is refused by its condition on the members.
  *
- * <p>The metadata lists the old member, and not the newcomer, until the last step. That is how a repeated call recognizes an interrupted
- * replacement. Blocking; an instance serves one call.
+ * <p>The newcomer catches up as an observer. The voters then change twice, by one peer each, because Ratis cannot safely exchange two
+ * voters at once. A failed member leaves first and a healthy one last, so the configuration in between tolerates as many further
+ * failures as the original one. Blocking.
  */
-final class ShardMove {
+public final class ShardMove {
     private static final int MAX_ATTEMPTS = 3;
 
+    private final ClusterAdmin admin;
     private final ClusterCalls calls;
     private final MemberChanges changes;
     private final Consumer<String> progress;
@@ -36,30 +38,37 @@ final class ShardMove {
     private final ShardId shard;
     private final NodeId old;
 
-    ShardMove(
-            ClusterCalls calls,
-            MemberChanges changes,
-            Consumer<String> progress,
-            MemberCondition condition,
-            NodeId old) {
-        this.calls = calls;
-        this.changes = changes;
-        this.progress = progress;
-        this.condition = condition;
-        this.shard = condition.shard();
+    /** @param before the members for which the move was chosen */
+    public ShardMove(ClusterAdmin admin, ShardMembers before, NodeId old) {
+        this.admin = admin;
+        this.calls = admin.calls();
+        this.changes = admin.memberChanges();
+        this.progress = admin.progress();
+        this.condition = new MemberCondition(before, MemberCondition.Scope.MEMBERS);
+        this.shard = before.shard();
         this.old = old;
     }
 
     /** Returns the members after the node at this address has taken the old member's place. */
-    ShardMembers by(String address) {
+    public ShardMembers finish(String address) {
+        return finish(address, condition);
+    }
+
+    /** The same for a caller that states no expectation. It also succeeds if the move was finished, and the newcomer is down since. */
+    ShardMembers finishAsFound(String address) {
+        MemberCondition asFound = new MemberCondition(condition.expected(), MemberCondition.Scope.GENERATION);
+        return new CompletedChanges(calls, progress).replacePeer(shard, old, address, () -> finish(address, asFound));
+    }
+
+    private ShardMembers finish(String address, MemberCondition onRoster) {
         ShardDescriptor descriptor =
                 calls.awaitLeaderOrMaster(shard, calls.deadline()).descriptor().orElseThrow();
         Peer newcomer = changes.introduce(address, calls.deadline());
         if (descriptor.consensus().isMultiMaster()) {
-            return new RosterChanges(calls, descriptor, condition, progress).replace(old, newcomer);
+            return new RosterChanges(calls, descriptor, onRoster, progress).replace(old, newcomer);
         }
         ShardMembers seen = observe(newcomer);
-        ShardMembers recorded = recorded();
+        ShardMembers recorded = membersIn(recorded(calls, shard));
         Optional<Peer> leaving = Stream.of(condition.expected(), recorded)
                 .flatMap(members -> members.on(old).stream())
                 .filter(peer -> !peer.id().equals(newcomer.id()))
@@ -72,7 +81,77 @@ final class ShardMove {
         if (!seen.has(newcomer.id())) {
             throw notAMember(shard, old);
         }
-        return finish(seen, newcomer);
+        return complete(seen, newcomer);
+    }
+
+    /** Withdraws the move, or finishes it if it is past its point of no return. Returns true if it was finished. */
+    boolean abort(NodeId target, String address) {
+        ShardDescriptor recorded = recorded(calls, shard);
+        if (!recorded.generation().equals(condition.expected().generation())) {
+            return false;
+        }
+        boolean gossip = recorded.consensus().isMultiMaster();
+        if (!gossip) { // A promotion that is under way takes the newcomer out of the members for a moment.
+            changes.registered(target, calls.deadline())
+                    .ifPresent(peer -> JoiningPeer.awaitInOrOut(calls, shard, peer, calls.deadline()));
+        }
+        ShardMembers now = members(admin, shard);
+        if (gossip ? !mayWithdrawFromGossip(target, now) : !mayWithdraw(condition.expected(), old, target, now)) {
+            progress.accept("shard " + shard + " is past its point of no return, so its move is finished");
+            finishAsFound(address);
+            return true;
+        }
+        if (gossip || condition.expected().on(target).isEmpty()) {
+            progress.accept(target + " leaves shard " + shard + " again");
+            drop(admin, now, target);
+        }
+        return false;
+    }
+
+    /** Returns whether an abort takes the newcomer of a Raft or Paxos shard out again. Otherwise only finishing restores the voters. */
+    static boolean mayWithdraw(ShardMembers before, NodeId old, NodeId target, ShardMembers now) {
+        return !target.equals(old)
+                && before.on(old).isPresent()
+                && now.on(old).equals(before.on(old))
+                && now.on(target).filter(peer -> peer.role().votes()).isEmpty();
+    }
+
+    /** A newcomer that has caught up, or that does not say, may have writes of its own and the old replica's last ones. */
+    private boolean mayWithdrawFromGossip(NodeId target, ShardMembers now) {
+        Optional<Peer> newcomer = now.on(target);
+        return !target.equals(old)
+                && now.on(old).isPresent()
+                && (newcomer.isEmpty()
+                        || calls.replicaOn(shard, newcomer.get())
+                                .filter(status -> !status.peers().contains(newcomer.get()))
+                                .isPresent());
+    }
+
+    /**
+     * Takes a node out of a shard with these members and deletes its replica, without giving up a place. This withdraws a newcomer. For a
+     * node that is not a member, it waits for a change in progress, records the members, and deletes what a move has left there.
+     */
+    public static ShardMembers drop(ClusterAdmin admin, ShardMembers expected, NodeId node) {
+        MemberCondition exactly = new MemberCondition(expected, MemberCondition.Scope.MEMBERS);
+        return admin.memberChanges().remove(exactly, node, MemberChanges.Purpose.REPLACE);
+    }
+
+    /** Returns the members that a change is compared with: those in the record of a gossip shard, and the leader's for any other. */
+    public static ShardMembers members(ClusterAdmin admin, ShardId shard) {
+        ShardDescriptor recorded = recorded(admin.calls(), shard);
+        return recorded.consensus().isMultiMaster() ? membersIn(recorded) : admin.members(shard);
+    }
+
+    /** Returns those of a shard's members that an unfinished move may have added in place of the one on a node. */
+    static List<Peer> successors(ClusterAdmin admin, ShardDescriptor recorded, List<Peer> members, NodeId old) {
+        if (!recorded.consensus().isMultiMaster()) {
+            return members.stream()
+                    .filter(peer -> !recorded.peers().contains(peer))
+                    .toList();
+        }
+        MemberCondition asFound = new MemberCondition(membersIn(recorded), MemberCondition.Scope.GENERATION);
+        return new RosterChanges(admin.calls(), recorded, asFound, admin.progress())
+                .successorOf(old).stream().toList();
     }
 
     static AdminException notAMember(ShardId shard, NodeId old) {
@@ -88,14 +167,17 @@ final class ShardMove {
                         + "'");
     }
 
-    private ShardMembers recorded() {
-        for (ShardRecord record : calls.shards(calls.deadline())) {
-            ShardDescriptor descriptor = record.descriptor();
-            if (descriptor.shard().equals(shard)) {
-                return new ShardMembers(shard, descriptor.generation(), Set.copyOf(descriptor.peers()));
-            }
-        }
-        throw new AdminException(AdminError.UNKNOWN_SHARD, "no shard '" + shard + "' in the cluster");
+    private static ShardDescriptor recorded(ClusterCalls calls, ShardId shard) {
+        return calls.shards(calls.deadline()).stream()
+                .map(ShardRecord::descriptor)
+                .filter(descriptor -> descriptor.shard().equals(shard))
+                .findFirst()
+                .orElseThrow(
+                        () -> new AdminException(AdminError.UNKNOWN_SHARD, "no shard '" + shard + "' in the cluster"));
+    }
+
+    private static ShardMembers membersIn(ShardDescriptor recorded) {
+        return new ShardMembers(recorded.shard(), recorded.generation(), Set.copyOf(recorded.peers()));
     }
 
     private ShardMembers observe(Peer newcomer) {
@@ -128,7 +210,7 @@ final class ShardMove {
     private ShardMembers exchangeWithRetries(Peer leaving, Peer newcomer) {
         for (int attempt = 1; ; attempt++) {
             try {
-                return finish(exchange(leaving, newcomer), newcomer);
+                return complete(exchange(leaving, newcomer), newcomer);
             } catch (AdminException e) {
                 if (e.kind() != AdminError.MEMBERS_CHANGED || attempt == MAX_ATTEMPTS) {
                     throw e;
@@ -202,12 +284,12 @@ final class ShardMove {
     }
 
     /** Removes the old member if it is still there, records the members, and deletes the old replica. */
-    private ShardMembers finish(ShardMembers members, Peer newcomer) {
+    private ShardMembers complete(ShardMembers members, Peer newcomer) {
         progress.accept("completing the replacement of " + old + " in shard " + shard);
         if (newcomer.id().node().equals(old)) {
             changes.noteMembers(shard, calls.deadline());
             return members;
         }
-        return changes.remove(condition.withMembers(members), old, MemberChanges.Purpose.REPLACE);
+        return drop(admin, members, old);
     }
 }

@@ -98,15 +98,15 @@ class EvacuationStateTest {
 
     @Test
     void anAbortNeverRemovesAVoterOrLeavesAPlaceEmpty() {
+        NodeId target = MOVE.move().target();
         ShardMembers observing = BEFORE.with(voter(4).withRole(Role.OBSERVER));
 
-        assertThat(EvacuationState.mayWithdraw(MOVE, OLD, BEFORE)).isTrue();
-        assertThat(EvacuationState.mayWithdraw(MOVE, OLD, observing)).isTrue();
-        assertThat(EvacuationState.mayWithdraw(MOVE, OLD, observing.without(OLD)))
+        assertThat(ShardMove.mayWithdraw(BEFORE, OLD, target, BEFORE)).isTrue();
+        assertThat(ShardMove.mayWithdraw(BEFORE, OLD, target, observing)).isTrue();
+        assertThat(ShardMove.mayWithdraw(BEFORE, OLD, target, observing.without(OLD)))
                 .isFalse();
-        assertThat(EvacuationState.mayWithdraw(MOVE, OLD, BEFORE.with(voter(4))))
+        assertThat(ShardMove.mayWithdraw(BEFORE, OLD, target, BEFORE.with(voter(4))))
                 .isFalse();
-        Begun inPlace = new Begun(new Move(B, Role.VOTER, OLD, voter(3).address()), BEFORE);
-        assertThat(EvacuationState.mayWithdraw(inPlace, OLD, BEFORE)).isFalse();
+        assertThat(ShardMove.mayWithdraw(BEFORE, OLD, OLD, BEFORE)).isFalse();
     }
 }

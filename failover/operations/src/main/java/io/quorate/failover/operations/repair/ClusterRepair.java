@@ -19,6 +19,7 @@ import io.quorate.statemachine.node.EvacuationReport;
 import io.quorate.statemachine.node.NodeEvacuation;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ShardMembers;
+import io.quorate.statemachine.node.ShardMove;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
@@ -349,8 +350,7 @@ public final class ClusterRepair {
         Optional<Peer> abandoned =
                 plan.successor().flatMap(members::on).filter(peer -> !peer.id().equals(target.id()));
         if (abandoned.isPresent()) {
-            members = NodeModules.removeKeepingPlace(
-                    admin, members, abandoned.get().id().node());
+            members = ShardMove.drop(admin, members, abandoned.get().id().node());
         }
         admin.addPeer(members, target.address(), target.role());
     }
