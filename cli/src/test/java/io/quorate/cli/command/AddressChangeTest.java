@@ -10,7 +10,7 @@ import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.tls.TestCertificates;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -163,7 +163,7 @@ class AddressChangeTest {
                 .isNotZero();
         assertThat(nodes.attempt("peers remove three n1 --timeout 3s").status()).isEqualTo(ExitCode.REFUSED.status());
         try (AdminClient olderCommand = new AdminClient(Optional.empty())) {
-            ObjectNode close = DescriptorJson.write(
+            ObjectNode close = AdminJson.write(
                     nodes.replica("n2", "three").orElseThrow().descriptor());
             assertThatThrownBy(() -> olderCommand.call(first.get(2), "shard.close", close, LocalCluster.TIMEOUT))
                     .hasMessageContaining("[n2, n3]");

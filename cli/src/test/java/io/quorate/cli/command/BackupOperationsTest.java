@@ -43,6 +43,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Backups and restores that the cluster runs without their commands. */
 @Tag("integration")
@@ -182,7 +183,7 @@ class BackupOperationsTest {
         calls.onMetadata(
                 BackupOps.MARK, new Mark(planned.shard(), planned.backup(), planned.group(), planned.stage(), 0));
         assertThat(new MetadataShard(cluster.replicas("meta").get(0))
-                        .get("restore/orders")
+                        .get("restore/orders", ObjectNode.class)
                         .orElseThrow())
                 .as("the record as release 0.3 writes it")
                 .hasToString(

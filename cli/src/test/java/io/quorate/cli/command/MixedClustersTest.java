@@ -8,7 +8,7 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -145,7 +145,7 @@ class MixedClustersTest {
     void aNodeRefusesToDeleteItsShardForAnotherCluster() {
         try (ClusterAdmin admin = ClusterAdmin.of(a.address(1));
                 AdminClient raw = new AdminClient(Optional.empty())) {
-            ObjectNode shardOfA = DescriptorJson.write(
+            ObjectNode shardOfA = AdminJson.write(
                     admin.typed().leader(SHARD).descriptor().orElseThrow());
 
             assertWrongCluster(() -> raw.call(b.address(1), "shard.close", shardOfA, TIMEOUT));

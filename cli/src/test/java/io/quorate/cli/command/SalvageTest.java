@@ -9,6 +9,7 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.operations.salvage.ClusterSalvage;
 import io.quorate.statemachine.client.json.Json;
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
@@ -171,7 +172,7 @@ class SalvageTest {
         nodes.host("n2").shards().remove(new ShardId("s"), Generation.FIRST.recovered());
         MetadataShard metadata = new MetadataShard(nodes.replica("n1", "meta").orElseThrow());
         await().atMost(LocalCluster.TIMEOUT)
-                .until(() -> !metadata.list("salvage/").isEmpty());
+                .until(() -> !metadata.list("salvage/", ObjectNode.class).isEmpty());
         SetAsideReplica replica =
                 new SetAsideDirectory(directory.resolve("n2")).list().get(0);
         nodes.stop("n2");
@@ -189,7 +190,7 @@ class SalvageTest {
 
     private void store(String key, String document) throws IOException {
         new MetadataShard(nodes.replica("n1", "meta").orElseThrow())
-                .replace(key, Optional.empty(), Optional.of(Json.MAPPER.readValue(document, ObjectNode.class)));
+                .replace(Document.absent(key).to(Json.MAPPER.readTree(document)));
     }
 
     private void start(int node) throws IOException {

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Consumer;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads and changes the failover state on the metadata leader. One thread makes all changes, so that they do not conflict with each
@@ -36,7 +37,7 @@ final class FailoverStore {
     /** @throws AdminException unless this node still leads the metadata shard, and the replacement is still in the ledger */
     void checkOpen(FailoverDecision replacement) {
         boolean open = node.requireLedMetadata()
-                .get(FailoverRecord.KEY)
+                .get(FailoverRecord.KEY, ObjectNode.class)
                 .map(FailoverDocument::read)
                 .flatMap(document -> document.ledger().openFor(replacement.action()))
                 .filter(current -> current.id() == replacement.id() && current.outcome() == replacement.outcome())

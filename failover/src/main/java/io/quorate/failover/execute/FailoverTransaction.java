@@ -6,7 +6,7 @@ import io.quorate.failover.plan.ClusterInventory.RegisteredNode;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverLedger;
 import io.quorate.failover.plan.FailoverPolicy;
-import io.quorate.statemachine.cluster.metadata.AdminJson;
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,7 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** One reading of the failover state, without the nodes and shards that are gone, and the changes to commit on top of it. Blocking. */
 final class FailoverTransaction {
     private final MetadataShard metadata;
-    private final Optional<ObjectNode> stored;
+    private final Document<ObjectNode> stored;
     private final ClusterInventory cluster;
     private final Map<ShardId, Integer> declaredVoters = new HashMap<>();
     private final Map<String, FailoverDecision> history = new TreeMap<>();
@@ -42,9 +41,9 @@ final class FailoverTransaction {
 
     FailoverTransaction(MetadataShard metadata) {
         this.metadata = metadata;
-        this.stored = metadata.get(FailoverRecord.KEY);
+        this.stored = metadata.document(FailoverRecord.KEY);
         this.cluster = inventory(metadata);
-        this.document = stored.map(FailoverDocument::read).orElse(FailoverDocument.ABSENT);
+        this.document = stored.value().map(FailoverDocument::read).orElse(FailoverDocument.ABSENT);
         apply(ledger().prune(cluster, Instant.now()));
         for (NodeId gone : unknownNodes(policy())) {
             document = document.with(policy().withSpare(gone, false).withMaintenance(gone, false));
@@ -52,14 +51,12 @@ final class FailoverTransaction {
     }
 
     private ClusterInventory inventory(MetadataShard metadata) {
-        List<RegisteredNode> nodes = metadata.list(NodeRecord.PREFIX).values().stream()
-                .map(NodeRecord::read)
+        List<RegisteredNode> nodes = metadata.list(NodeRecord.PREFIX, NodeRecord.class).stream()
                 .filter(NodeRecord::isRegistered)
                 .map(node ->
                         new RegisteredNode(node.peer(), node.address(), node.zone(), node.chunks() == ChunkUse.NONE))
                 .toList();
-        List<ShardRecord> active = metadata.list(ShardRecord.PREFIX).values().stream()
-                .map(ShardRecord::read)
+        List<ShardRecord> active = metadata.list(ShardRecord.PREFIX, ShardRecord.class).stream()
                 .filter(shard -> shard.state() == ShardRecord.State.ACTIVE)
                 .toList();
         active.stream()
@@ -148,26 +145,24 @@ final class FailoverTransaction {
 
     /** Changes which chunks a node is given, and returns its earlier setting. */
     ChunkUse setChunkUse(PeerId peer, ChunkUse use) {
-        String key = NodeRecord.key(peer.node());
-        Optional<ObjectNode> before = metadata.get(key);
-        NodeRecord node = before.map(NodeRecord::read)
+        Document<NodeRecord> before = metadata.document(NodeRecord.key(peer.node()), NodeRecord.class);
+        NodeRecord node = before.value()
                 .filter(record -> record.isRegistered() && record.peer().equals(peer))
                 .orElseThrow(
                         () -> new AdminException(AdminError.UNKNOWN_NODE, peer + " is no longer part of the cluster"));
-        changes.add(new MetadataShard.Change(
-                key, before, Optional.of(node.given(use).write())));
+        changes.add(before.to(node.given(use)));
         return node.chunks();
     }
 
     /** @throws AdminException {@code CONFLICT} if a document has changed since it was read */
     void commit() {
         if (changes.isEmpty()
-                && document.equals(stored.map(FailoverDocument::read).orElse(FailoverDocument.ABSENT))) {
+                && document.equals(stored.value().map(FailoverDocument::read).orElse(FailoverDocument.ABSENT))) {
             return;
         }
-        changes.add(new MetadataShard.Change(FailoverRecord.KEY, stored, Optional.of(document.write())));
-        history.forEach((key, decision) -> changes.add(new MetadataShard.Change(
-                key, metadata.get(key), Optional.of(AdminJson.write(FailoverJson.writeDecision(decision))))));
+        changes.add(stored.to(document.write()));
+        history.forEach((key, decision) ->
+                changes.add(metadata.document(key).to(FailoverJson.writeDecision(decision))));
         metadata.replaceAll(changes);
     }
 
@@ -176,8 +171,8 @@ final class FailoverTransaction {
         Map<Long, FailoverDecision> byId = new TreeMap<>();
         ledger().open().values().forEach(decision -> byId.put(decision.id(), decision));
         history.values().forEach(decision -> byId.put(decision.id(), decision));
-        metadata.list(FailoverDocument.HISTORY).values().stream()
-                .map(json -> AdminJson.read(json, FailoverJson.Decision.class).value())
+        metadata.list(FailoverDocument.HISTORY, FailoverJson.Decision.class).stream()
+                .map(FailoverJson.Decision::value)
                 .forEach(decision -> byId.put(decision.id(), decision));
         return byId.values().stream().skip(Math.max(0, byId.size() - limit)).toList();
     }

@@ -141,9 +141,7 @@ final class NodeSampler {
         long applied = metadata.appliedLsn();
         if (applied != registryLsn) {
             try {
-                registry = metadata.list(NodeRecord.PREFIX).values().stream()
-                        .map(NodeRecord::read)
-                        .toList();
+                registry = metadata.list(NodeRecord.PREFIX, NodeRecord.class);
                 registryLsn = applied;
             } catch (AdminException e) {
                 log.debug(

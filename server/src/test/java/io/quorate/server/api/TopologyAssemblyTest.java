@@ -57,7 +57,7 @@ class TopologyAssemblyTest {
                 .put("committedIndex", 9000);
         for (int member = 1; member <= 3; member++) {
             replica.withArray("/peers")
-                    .add(DescriptorJson.write(new Peer(peer(member), "n" + member + ":1", Role.VOTER)));
+                    .add(AdminJson.write(new Peer(peer(member), "n" + member + ":1", Role.VOTER)));
         }
         return replica;
     }

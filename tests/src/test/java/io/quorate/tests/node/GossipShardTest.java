@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.logapp.LogApplication;
@@ -241,7 +241,7 @@ class GossipShardTest {
         admin.removePeer(CARTS, new NodeId("n3"));
         admin.addPeer(CARTS, nodes.address("n3"), true);
         write(ALL, 1, WriteConcern.ONE);
-        ObjectNode outdated = DescriptorJson.write(admin.find(CARTS))
+        ObjectNode outdated = AdminJson.<ObjectNode>write(admin.find(CARTS))
                 .put("remove", "n3")
                 .put("version", 0)
                 .put("joinedBefore", 1);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.logapp.LogApplication;
@@ -141,7 +142,7 @@ class ShardEnginesTest {
         Peer peer = new Peer(nodes.node("n2").identity().peer(), nodes.address("n2"), Role.OBSERVER);
         try (AdminClient raw = new AdminClient(Optional.empty())) {
             ObjectNode put = DescriptorJson.object().put("shard", shard.value());
-            put.set("peer", DescriptorJson.write(peer));
+            put.set("peer", AdminJson.write(peer));
             assertRefused(
                     "REFUSED",
                     () -> raw.call(nodes.address("n1"), "peer.put", put, LocalCluster.TIMEOUT),

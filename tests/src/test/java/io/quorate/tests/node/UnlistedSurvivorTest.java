@@ -143,7 +143,7 @@ class UnlistedSurvivorTest {
                 .set("intent", AdminJson.write(new RecoveryIntent(next.get(0).peers(), next, false)));
         call("n1", RecoveryProtocol.DECLARE, run);
         for (ShardDescriptor shard : next) {
-            run.set("next", DescriptorJson.write(shard));
+            run.set("next", AdminJson.write(shard));
             run.setAll((ObjectNode) call("n1", RecoveryProtocol.SEAL, run));
             if (shard.shard().equals(unread)) {
                 run.remove("chain"); // It would prove that the merged log covers this one.
@@ -282,7 +282,7 @@ class UnlistedSurvivorTest {
     }
 
     private void letTheLostMetadataRemove(ShardId shard) throws IOException {
-        ObjectNode descriptor = DescriptorJson.write(
+        ObjectNode descriptor = AdminJson.write(
                 cluster.host("n2").shards().find(shard).orElseThrow().descriptor());
         cluster.stop("n2 n3");
         cluster.start("n1");

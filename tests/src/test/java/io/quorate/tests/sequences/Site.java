@@ -1,6 +1,8 @@
 package io.quorate.tests.sequences;
 
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.topology.ShardDescriptor;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -298,7 +300,7 @@ final class Site {
             givenUp.remove(shard.path("shard").asString());
             boolean active = !Set.of("CREATING", "REMOVING")
                     .contains(record.path("state").asString());
-            UUID group = DescriptorJson.readDescriptor(shard).chunkGroupId();
+            UUID group = AdminJson.read(shard, ShardDescriptor.class).chunkGroupId();
             if (active) {
                 declaredVoters.putIfAbsent(group, SeenReplica.votersAmong(shard.path("peers")));
             }

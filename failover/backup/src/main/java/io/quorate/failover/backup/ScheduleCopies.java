@@ -125,8 +125,7 @@ final class ScheduleCopies {
                 });
         long lsn = metadata.appliedLsn();
         if (lsn != nodesLsn) {
-            nodes = metadata.list(NodeRecord.PREFIX).values().stream()
-                    .map(NodeRecord::read)
+            nodes = metadata.list(NodeRecord.PREFIX, NodeRecord.class).stream()
                     .filter(NodeRecord::isRegistered)
                     .toList();
             nodesLsn = lsn;

@@ -1,12 +1,11 @@
 package io.quorate.failover.backup;
 
 import io.quorate.statemachine.cluster.metadata.AdminJson;
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -18,14 +17,14 @@ final class ScheduleDocuments {
     private ScheduleDocuments() {}
 
     static ScheduleState read(MetadataShard metadata) {
-        return parse(metadata.list(PREFIX));
+        return parse(metadata.documents(PREFIX, ObjectNode.class));
     }
 
-    private static ScheduleState parse(Map<String, ObjectNode> documents) {
+    private static ScheduleState parse(List<Document<ObjectNode>> documents) {
         return new ScheduleState(
-                Optional.ofNullable(documents.get(StoredSchedule.KEY))
+                find(documents, StoredSchedule.KEY).value()
                         .map(json -> AdminJson.read(json, StoredSchedule.class)),
-                Optional.ofNullable(documents.get(ScheduleLedger.KEY))
+                find(documents, ScheduleLedger.KEY).value()
                         .map(json -> AdminJson.read(json, ScheduleLedger.class))
                         .orElse(ScheduleLedger.NONE));
     }
@@ -33,14 +32,14 @@ final class ScheduleDocuments {
     /** Changes both documents at once. The end of a run may change them at the same time. */
     static ScheduleState change(MetadataShard metadata, UnaryOperator<ScheduleState> how) {
         for (int attempt = 1; ; attempt++) {
-            Map<String, ObjectNode> stored = metadata.list(PREFIX);
+            List<Document<ObjectNode>> stored = metadata.documents(PREFIX, ObjectNode.class);
             ScheduleState before = parse(stored);
             ScheduleState next = how.apply(before);
             try {
                 if (!next.equals(before)) {
                     metadata.replaceAll(List.of(
-                            change(stored, StoredSchedule.KEY, next.schedule()),
-                            change(stored, ScheduleLedger.KEY, Optional.of(next.ledger()))));
+                            find(stored, StoredSchedule.KEY).toOrDeleted(next.schedule()),
+                            find(stored, ScheduleLedger.KEY).to(next.ledger())));
                 }
                 return next;
             } catch (AdminException e) {
@@ -51,7 +50,7 @@ final class ScheduleDocuments {
         }
     }
 
-    private static MetadataShard.Change change(Map<String, ObjectNode> stored, String key, Optional<?> next) {
-        return new MetadataShard.Change(key, Optional.ofNullable(stored.get(key)), next.map(AdminJson::write));
+    private static Document<ObjectNode> find(List<Document<ObjectNode>> stored, String key) {
+        return stored.stream().filter(it -> it.key().equals(key)).findAny().orElse(Document.absent(key));
     }
 }

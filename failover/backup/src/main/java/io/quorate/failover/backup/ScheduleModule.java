@@ -4,7 +4,6 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
 import io.quorate.failover.backup.ScheduleOps.Current;
 import io.quorate.statemachine.client.concurrent.PeriodicWork;
-import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.LossOps;
@@ -136,11 +135,9 @@ final class ScheduleModule implements NodeModule {
         ScheduleState state =
                 ScheduleDocuments.change(metadata, before -> before.reconcile(seen, System.currentTimeMillis()));
         List<PossibleLoss> losses = new ArrayList<>();
-        metadata.get(LossOps.LOST_FILES)
-                .ifPresent(json ->
-                        losses.addAll(AdminJson.read(json, LossOps.Losses.class).losses()));
+        metadata.get(LossOps.LOST_FILES, LossOps.Losses.class).ifPresent(lost -> losses.addAll(lost.losses()));
         // Release 0.4 has recorded a loss only here.
-        metadata.list(LossOps.PREFIX).values().forEach(json -> losses.add(AdminJson.read(json, PossibleLoss.class)));
+        losses.addAll(metadata.list(LossOps.PREFIX, PossibleLoss.class));
         return state.permit(seen.schedule(), losses);
     }
 

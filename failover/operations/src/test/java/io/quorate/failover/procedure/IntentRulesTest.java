@@ -134,7 +134,7 @@ class IntentRulesTest {
                 .contains(FAILURE);
         assertThat(adopted.reported(report(5, false, result), 3).status().progress())
                 .containsExactly("a new command continues the operation", "line");
-        assertThat(adopted.write().toString()).contains("\"claim\":5", "\"caller\":\"runs\"");
+        assertThat(AdminJson.write(adopted).toString()).contains("\"claim\":5", "\"caller\":\"runs\"");
     }
 
     private static OperationOps.Report report(long token, boolean abort, Optional<Result> result) {
@@ -189,7 +189,7 @@ class IntentRulesTest {
                 .ended(State.DONE, new Result("split", List.of(S), Optional.of(80L), List.of("remove it")), 5);
         ObjectNode stored = (ObjectNode) Json.MAPPER.readTree(VERSION_1);
 
-        assertThat(intent.write()).hasToString(VERSION_1);
+        assertThat(AdminJson.<ObjectNode>write(intent)).hasToString(VERSION_1);
         assertThat(Intent.read(stored)).isEqualTo(intent);
         assertThat(AdminJson.read(intent.request().arguments(), SplitOptions.class))
                 .isEqualTo(AT_M);

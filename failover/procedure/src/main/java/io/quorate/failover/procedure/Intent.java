@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An operation as the metadata keeps it, under {@code operation/ID}.
@@ -76,10 +75,6 @@ public record Intent(
         return lines.stream()
                 .skip(Math.max(0, lines.size() - (status.progressCount() - seen)))
                 .toList();
-    }
-
-    ObjectNode write() {
-        return AdminJson.write(this);
     }
 
     public String id() {

@@ -1,6 +1,6 @@
 package io.quorate.failover.procedure;
 
-import io.quorate.statemachine.cluster.metadata.AdminJson;
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminError;
@@ -8,7 +8,6 @@ import io.quorate.statemachine.service.AdminException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
@@ -34,23 +33,23 @@ final class StoredIntents {
 
     /** Returns all, oldest first. */
     List<Intent> all() {
-        return sorted(node.requireLedMetadata().list(PREFIX));
+        return sorted(node.requireLedMetadata().documents(PREFIX, ObjectNode.class));
     }
 
-    private static List<Intent> sorted(Map<String, ObjectNode> documents) {
-        return documents.values().stream()
-                .map(Intent::read)
+    private static List<Intent> sorted(List<Document<ObjectNode>> documents) {
+        return documents.stream()
+                .map(StoredIntents::read)
                 .sorted(Comparator.comparingLong(Intent::sequence))
                 .toList();
     }
 
     Intent get(String id) {
-        return Intent.read(document(node.requireLedMetadata(), id));
+        return read(document(node.requireLedMetadata(), id));
     }
 
     /** Reads this node's own replica. */
     Intent local(String id) {
-        return Intent.read(document(
+        return read(document(
                 node.shards()
                         .find(MetadataShard.ID)
                         .map(MetadataShard::local)
@@ -73,7 +72,7 @@ final class StoredIntents {
             try {
                 last = new Cached(
                         lsn,
-                        sorted(led.get().list(PREFIX)).stream()
+                        sorted(led.get().documents(PREFIX, ObjectNode.class)).stream()
                                 .filter(it -> !it.status().hasEnded())
                                 .toList());
                 cached = last;
@@ -84,11 +83,18 @@ final class StoredIntents {
         return last.running();
     }
 
-    private static ObjectNode document(MetadataShard metadata, String id) {
-        return metadata.get(PREFIX + id)
-                .orElseThrow(() -> new AdminException(
-                        AdminError.UNKNOWN_OPERATION_ID,
-                        "the cluster has no operation '" + id + "'; see 'quorate operations list'"));
+    private static Document<ObjectNode> document(MetadataShard metadata, String id) {
+        Document<ObjectNode> document = metadata.document(PREFIX + id);
+        if (document.value().isEmpty()) {
+            throw new AdminException(
+                    AdminError.UNKNOWN_OPERATION_ID,
+                    "the cluster has no operation '" + id + "'; see 'quorate operations list'");
+        }
+        return document;
+    }
+
+    private static Intent read(Document<ObjectNode> document) {
+        return Intent.read(document.value().orElseThrow());
     }
 
     /**
@@ -98,11 +104,11 @@ final class StoredIntents {
      */
     synchronized Intent update(String id, UnaryOperator<Intent> change) {
         MetadataShard metadata = node.requireLedMetadata();
-        ObjectNode stored = document(metadata, id);
-        Intent before = Intent.read(stored);
+        Document<ObjectNode> stored = document(metadata, id);
+        Intent before = read(stored);
         Intent after = change.apply(before);
         if (!after.equals(before)) {
-            metadata.replace(PREFIX + id, Optional.of(stored), Optional.of(after.write()));
+            metadata.replace(stored.to(after));
         }
         return after;
     }
@@ -110,19 +116,19 @@ final class StoredIntents {
     /** Stores what the function makes of the present intents and the next sequence number, unless it returns one of those. */
     synchronized Intent add(BiFunction<List<Intent>, Long, Intent> admission) {
         MetadataShard metadata = node.requireLedMetadata();
-        Optional<ObjectNode> counter = metadata.get(COUNTER);
-        long next =
-                counter.map(json -> AdminJson.read(json, Counter.class).last()).orElse(0L) + 1;
-        Map<String, ObjectNode> documents = metadata.list(PREFIX);
+        Document<Counter> counter = metadata.document(COUNTER, Counter.class);
+        long next = counter.value().map(Counter::last).orElse(0L) + 1;
+        List<Document<ObjectNode>> documents = metadata.documents(PREFIX, ObjectNode.class);
         List<Intent> present = sorted(documents);
         Intent added = admission.apply(present, next);
         if (!present.contains(added)) {
             List<MetadataShard.Change> changes = new ArrayList<>(List.of(
-                    new MetadataShard.Change(COUNTER, counter, Optional.of(AdminJson.write(new Counter(next)))),
-                    new MetadataShard.Change(PREFIX + added.id(), Optional.empty(), Optional.of(added.write()))));
+                    counter.to(new Counter(next)),
+                    Document.absent(PREFIX + added.id()).to(added)));
             for (Intent old : IntentRules.expired(present)) {
-                String key = PREFIX + old.id();
-                changes.add(new MetadataShard.Change(key, Optional.of(documents.get(key)), Optional.empty()));
+                documents.stream()
+                        .filter(document -> document.key().equals(PREFIX + old.id()))
+                        .forEach(document -> changes.add(document.deleted()));
             }
             metadata.replaceAll(changes);
         }

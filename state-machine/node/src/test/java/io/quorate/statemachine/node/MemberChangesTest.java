@@ -142,12 +142,12 @@ class MemberChangesTest {
                 admissions.add("n3 at " + status("n3").at("/shards/0/appliedIndex"));
                 Optional.ofNullable(outcomes.poll()).ifPresent(Runnable::run);
                 peers.set(2, peers.get(2).withRole(Role.VOTER));
-                yield DescriptorJson.write(peers.get(2));
+                yield AdminJson.write(peers.get(2));
             }
             case "hello", "cluster.join" ->
                 status(node).set("featureLevels", AdminJson.write(VersionSupport.FEATURE_LEVELS));
             case "shard.open" -> DescriptorJson.object().put("opened", SHARD.value());
-            case "nodes.register" -> NodeRecord.of(idOf(node), "127.0.0.1:1").write();
+            case "nodes.register" -> AdminJson.<ObjectNode>write(NodeRecord.of(idOf(node), "127.0.0.1:1"));
             case "shards.members" ->
                 new ShardRecord(
                                 new ShardDescriptor(CLUSTER, SHARD, Generation.FIRST, "kv", peers),
@@ -179,7 +179,7 @@ class MemberChangesTest {
     }
 
     private ObjectNode replica(ShardDescriptor descriptor, String node) {
-        ObjectNode descriptorJson = DescriptorJson.write(descriptor);
+        ObjectNode descriptorJson = AdminJson.write(descriptor);
         ObjectNode replica = DescriptorJson.object()
                 .put("shard", descriptor.shard().value())
                 .put("self", new PeerId(new NodeId(node), new Incarnation(1)).toString())
@@ -334,10 +334,10 @@ class MemberChangesTest {
         ShardDescriptor shard = new ShardDescriptor(CLUSTER, SHARD, Generation.FIRST, "kv", peers);
         Set<String> all = peers.stream().map(peer -> peer.id().toString()).collect(Collectors.toSet());
         Set<String> lost = Set.of(peers.get(1).id().toString());
-        ObjectNode decided = new SkipRecord(shard, new Lsn(7), 1, SkipRecord.State.DECIDED, 42, all, lost).write();
+        ObjectNode decided = AdminJson.write(new SkipRecord(shard, new Lsn(7), 1, SkipRecord.State.DECIDED, 42, all, lost));
         answers.put(
                 "skips.look",
-                DescriptorJson.object().put("underWay", true).set("descriptor", DescriptorJson.write(shard)));
+                DescriptorJson.object().put("underWay", true).set("descriptor", AdminJson.write(shard)));
         answers.put("skips.propose", decided);
         ObjectNode list = DescriptorJson.object();
         list.putArray("skips").add(decided);

@@ -1,6 +1,6 @@
 package io.quorate.failover.operations.rejoin;
 
-import io.quorate.statemachine.cluster.metadata.AdminJson;
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Keeps the plans of unfinished rejoins under {@code rejoin/SHARD} in the metadata, on its leader, and reports them. Thread-safe. */
 public final class RejoinModule implements NodeModule {
@@ -51,7 +50,7 @@ public final class RejoinModule implements NodeModule {
         node.serve(
                 PLAN,
                 request -> new Stored(
-                        node.requireLedMetadata().get(PREFIX + request.shard()).map(RejoinModule::decode)));
+                        node.requireLedMetadata().get(PREFIX + request.shard(), RejoinPlan.class)));
         node.serve(BEGIN, request -> begin(node, request));
         node.serve(END, request -> end(node.requireLedMetadata(), request));
         node.addFindingsToStatus(() -> node.shards()
@@ -66,10 +65,6 @@ public final class RejoinModule implements NodeModule {
         // The node withdraws the operations and the findings.
     }
 
-    private static RejoinPlan decode(ObjectNode json) {
-        return AdminJson.read(json, RejoinPlan.class);
-    }
-
     private static RejoinPlan begin(ModuleContext node, Begin request) {
         RejoinPlan plan = request.plan();
         MetadataShard metadata = node.requireLedMetadata();
@@ -77,16 +72,16 @@ public final class RejoinModule implements NodeModule {
             throw new AdminException(AdminError.REFUSED, "the metadata shard cannot be removed");
         }
         UUID group = plan.former().groupId();
-        String key = PREFIX + plan.shard();
         // The record is read first, so that a removal by another rejoin is seen together with its plan.
-        Optional<ObjectNode> listed = metadata.get(ShardRecord.key(plan.shard().value()));
-        Optional<ObjectNode> stored = metadata.get(key);
-        Optional<RejoinPlan> first = stored.map(RejoinModule::decode)
+        Document<ShardRecord> listed =
+                metadata.document(ShardRecord.key(plan.shard().value()), ShardRecord.class);
+        Document<RejoinPlan> stored = metadata.document(PREFIX + plan.shard(), RejoinPlan.class);
+        Optional<RejoinPlan> first = stored.value()
                 .filter(other -> other.former().groupId().equals(group));
         if (first.isPresent()) {
             return first.get();
         }
-        ShardRecord record = listed.map(ShardRecord::read)
+        ShardRecord record = listed.value()
                 .filter(found -> found.state() == ShardInfo.State.ACTIVE
                         && !found.split()
                         && found.descriptor().groupId().equals(group))
@@ -94,9 +89,7 @@ public final class RejoinModule implements NodeModule {
                         AdminError.CHANGED, "another command has removed, split or recreated shard " + plan.shard()));
         RejoinPlan passed = passGate(node, request);
         ShardRecord removing = record.with(ShardInfo.State.REMOVING, Set.of());
-        metadata.replaceAll(List.of(
-                new MetadataShard.Change(key, stored, Optional.of(AdminJson.write(passed))),
-                new MetadataShard.Change(record.key(), listed, Optional.of(removing.write()))));
+        metadata.replaceAll(List.of(stored.to(passed), listed.to(removing)));
         return passed;
     }
 
@@ -113,19 +106,19 @@ public final class RejoinModule implements NodeModule {
     }
 
     private static Empty end(MetadataShard metadata, End request) {
-        String key = PREFIX + request.shard();
-        Optional<ObjectNode> stored = metadata.get(key);
-        if (stored.filter(json -> decode(json).former().groupId().equals(request.group()))
+        Document<RejoinPlan> stored = metadata.document(PREFIX + request.shard(), RejoinPlan.class);
+        if (stored.value()
+                .filter(plan -> plan.former().groupId().equals(request.group()))
                 .isPresent()) {
-            metadata.replace(key, stored, Optional.empty());
+            metadata.replace(stored.deleted());
         }
         return AdminOperation.EMPTY;
     }
 
     private static List<ClusterFinding> findings(ManagedShard metadata) {
         try {
-            return MetadataShard.local(metadata).list(PREFIX).values().stream()
-                    .map(json -> finding(decode(json)))
+            return MetadataShard.local(metadata).list(PREFIX, RejoinPlan.class).stream()
+                    .map(RejoinModule::finding)
                     .toList();
         } catch (AdminException unreadable) {
             return List.of(); // The status must answer, and it shows by itself that the metadata cannot be read.

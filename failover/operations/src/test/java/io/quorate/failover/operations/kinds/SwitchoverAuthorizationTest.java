@@ -101,7 +101,7 @@ class SwitchoverAuthorizationTest {
     }
 
     private ObjectNode status() {
-        ObjectNode metadata = DescriptorJson.write(new ShardDescriptor(
+        ObjectNode metadata = AdminJson.<ObjectNode>write(new ShardDescriptor(
                 STANDBY, ShardId.METADATA, Generation.FIRST, "kv", List.of(new Peer(B1, address(), Role.VOTER))));
         ObjectNode status = DescriptorJson.object()
                 .put("cluster", STANDBY.toString())

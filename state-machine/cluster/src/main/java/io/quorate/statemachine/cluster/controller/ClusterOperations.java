@@ -1,9 +1,9 @@
 package io.quorate.statemachine.cluster.controller;
 
 import io.quorate.statemachine.client.authority.ClusterFacts;
-import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
@@ -33,8 +33,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import tools.jackson.databind.node.ObjectNode;
 
 /** The operations that change the metadata of shards: carried out on the metadata shard's leader. Blocking. */
 public final class ClusterOperations {
@@ -70,14 +68,8 @@ public final class ClusterOperations {
         Set<NodeId> everywhere =
                 own.peers().stream().map(peer -> peer.id().node()).collect(Collectors.toSet());
         ShardRecord record = new ShardRecord(own, ShardRecord.State.ACTIVE, everywhere);
-        if (metadata.get(record.key()).isEmpty()) {
-            metadata.replace(record.key(), Optional.empty(), Optional.of(record.write()));
-        }
-        String key = "cluster";
-        if (metadata.get(key).isEmpty()) {
-            ObjectNode document = DescriptorJson.object().put("id", cluster.toString());
-            metadata.replace(key, Optional.empty(), Optional.of(document));
-        }
+        metadata.putIfAbsent(record.key(), record);
+        metadata.putIfAbsent(MetadataShard.CLUSTER_KEY, Map.of("id", cluster));
         return record;
     }
 
@@ -99,8 +91,8 @@ public final class ClusterOperations {
         // the oldest that this node still has: a node that was not restarted yet has it, too
         int applyVersion =
                 DescriptorJson.parse(() -> applications.create(application)).oldestVersion();
-        Optional<ObjectNode> before = metadata.get(ShardRecord.key(shard.value()));
-        Optional<ShardRecord> known = before.map(ShardRecord::read);
+        Document<ShardRecord> before = metadata.document(ShardRecord.key(shard.value()), ShardRecord.class);
+        Optional<ShardRecord> known = before.value();
         if (request.initial() && known.filter(ClusterOperations::wasRemoved).isPresent()) {
             throw new AdminException(
                     "EXISTS", "shard " + shard + " was removed, so the bootstrap does not create it again");
@@ -119,7 +111,7 @@ public final class ClusterOperations {
         ShardRecord empty = new ShardRecord(descriptor, ShardRecord.State.CREATING, Set.of());
         ShardRecord record = request.preloaded() ? empty.on(ShardRecord.AWAITED) : empty;
         if (!request.dryRun()) {
-            List<MetadataShard.Change> changes = changesWith(descriptor.peers(), record.key(), before, record.write());
+            List<MetadataShard.Change> changes = changesWith(descriptor.peers(), before.to(record));
             request.halfOf().map(this::whileRunning).ifPresent(changes::add);
             metadata.replaceAll(changes);
             census.created(descriptor);
@@ -129,21 +121,14 @@ public final class ClusterOperations {
 
     /** Returns a change that changes nothing, and fails if the split is finished or aborted meanwhile. */
     private MetadataShard.Change whileRunning(ShardOps.Split split) {
-        String key = HandOverPlan.PREFIX + split.shard();
-        Optional<ObjectNode> plan = metadata.get(key);
-        split.checkRuns(plan.map(json -> AdminJson.read(json, HandOverPlan.class)));
-        return new MetadataShard.Change(key, plan, plan);
+        Document<HandOverPlan> plan = metadata.document(HandOverPlan.PREFIX + split.shard(), HandOverPlan.class);
+        split.checkRuns(plan.value());
+        return plan.rewritten();
     }
 
-    /** A change of a shard by which these become members; fails if one of them is removed from the cluster meanwhile. */
-    private void changeWith(Collection<Peer> joining, String key, Optional<ObjectNode> before, ObjectNode update) {
-        metadata.replaceAll(changesWith(joining, key, before, update));
-    }
-
-    private List<MetadataShard.Change> changesWith(
-            Collection<Peer> joining, String key, Optional<ObjectNode> before, ObjectNode update) {
-        List<MetadataShard.Change> changes = new ArrayList<>();
-        changes.add(new MetadataShard.Change(key, before, Optional.of(update)));
+    /** Adds to a change by which these become members, so that it fails if one of them is removed from the cluster meanwhile. */
+    private List<MetadataShard.Change> changesWith(Collection<Peer> joining, MetadataShard.Change change) {
+        List<MetadataShard.Change> changes = new ArrayList<>(List.of(change));
         changes.addAll(nodes.joining(joining));
         return changes;
     }
@@ -221,8 +206,8 @@ public final class ClusterOperations {
         if (shard.equals(MetadataShard.ID.value())) {
             throw new AdminException("REFUSED", "the metadata shard cannot be removed");
         }
-        ObjectNode before = document(shard);
-        ShardRecord record = ShardRecord.read(before);
+        Document<ShardRecord> before = document(shard);
+        ShardRecord record = before.value().orElseThrow();
         if (record.state() == ShardRecord.State.REMOVING || record.state() == ShardRecord.State.REMOVED) {
             return record;
         }
@@ -230,7 +215,7 @@ public final class ClusterOperations {
             throw new AdminException("CHANGED", "another command has created shard " + shard + " again");
         }
         ShardRecord removing = record.with(ShardRecord.State.REMOVING, Set.of());
-        metadata.replace(record.key(), Optional.of(before), Optional.of(removing.write()));
+        metadata.replace(before.to(removing));
         return removing;
     }
 
@@ -240,8 +225,8 @@ public final class ClusterOperations {
      */
     public ShardRecord noteMembers(ShardOps.Members request) {
         String shard = request.shard();
-        ObjectNode before = document(shard);
-        ShardRecord record = ShardRecord.read(before);
+        Document<ShardRecord> before = document(shard);
+        ShardRecord record = before.value().orElseThrow();
         Generation generation = request.generation();
         if (record.state() == ShardRecord.State.REMOVED
                 || !record.descriptor().generation().equals(generation)) {
@@ -258,7 +243,7 @@ public final class ClusterOperations {
                 .orElse(record.declared());
         ShardRecord update = record.declaring(declared).withMembers(request.peers());
         try {
-            changeWith(joining(record, request.peers()), record.key(), Optional.of(before), update.write());
+            metadata.replaceAll(changesWith(joining(record, request.peers()), before.to(update)));
         } catch (AdminException e) {
             throw e.error().equals(NodeRecord.REMOVED_NODE) ? memberOfNoCluster(shard, e) : e;
         }
@@ -267,22 +252,22 @@ public final class ClusterOperations {
 
     /** Declares how many voters a shard should have, before a repair or a replacement takes one out. */
     public AdminOperation.Empty vacate(ShardOps.Vacate request) {
-        ObjectNode before = document(request.shard());
-        ShardRecord record = ShardRecord.read(before);
+        Document<ShardRecord> before = document(request.shard());
+        ShardRecord record = before.value().orElseThrow();
         ShardRecord update = record.declaring(record.declared().vacating(request.voters(), request.vacancy()));
         if (record.state() == ShardRecord.State.ACTIVE
                 && record.descriptor().generation().equals(request.generation())
                 && !update.equals(record)) {
-            metadata.replace(record.key(), Optional.of(before), Optional.of(update.write()));
+            metadata.replace(before.to(update));
         }
         return AdminOperation.EMPTY;
     }
 
     /** Writes its record again as it is, so that the topology's version grows with what only the shard's own log holds. */
     public ShardRecord touchShard(String shard) {
-        ObjectNode record = document(shard);
-        metadata.replace(ShardRecord.key(shard), Optional.of(record), Optional.of(record));
-        return ShardRecord.read(record);
+        Document<ShardRecord> document = document(shard);
+        metadata.replace(document.rewritten());
+        return document.value().orElseThrow();
     }
 
     /** Who is to be noted as a member and was none; nobody joins a shard that is being removed. */
@@ -302,34 +287,34 @@ public final class ClusterOperations {
                 removed);
     }
 
-    private ObjectNode document(String shard) {
-        return metadata.get(ShardRecord.key(shard))
-                .orElseThrow(() -> new AdminException("UNKNOWN_SHARD", "no shard '" + shard + "' in the cluster"));
+    private Document<ShardRecord> document(String shard) {
+        Document<ShardRecord> document = metadata.document(ShardRecord.key(shard), ShardRecord.class);
+        if (document.value().isEmpty()) {
+            throw new AdminException("UNKNOWN_SHARD", "no shard '" + shard + "' in the cluster");
+        }
+        return document;
     }
 
     /** Lists the shards. If the shard that the caller is looking for exists, the others are left out. */
     public ShardOps.Shards listShards(ShardOps.Find request) {
-        List<ShardRecord> found = existing(request.lookingFor().map(ShardRecord::key).flatMap(metadata::get).stream());
-        return new ShardOps.Shards(found.isEmpty() ? census.existing(metadata) : found);
-    }
-
-    private static List<ShardRecord> existing(Stream<ObjectNode> documents) {
-        return documents
-                .map(ShardRecord::read)
+        return new ShardOps.Shards(request.lookingFor()
+                .flatMap(shard -> metadata.get(ShardRecord.key(shard), ShardRecord.class))
                 .filter(record -> record.state() != ShardRecord.State.REMOVED)
-                .toList();
+                .map(List::of)
+                .orElseGet(() -> census.existing(metadata)));
     }
 
     /** Returns how far a bootstrap has come. A recovery ends it, because recovered metadata may lack the latest changes. */
     public NodeOps.Formed formed() {
         return new NodeOps.Formed(
-                metadata.get(FORMED).isPresent() || !metadata.generation().equals(Generation.FIRST),
-                metadata.list(NodeRecord.PREFIX).size());
+                metadata.document(FORMED).value().isPresent()
+                        || !metadata.generation().equals(Generation.FIRST),
+                metadata.list(NodeRecord.PREFIX, NodeRecord.class).size());
     }
 
     /** Records that the initial shards have been created. */
     public NodeOps.Formed markFormed() {
-        metadata.replace(FORMED, Optional.empty(), Optional.of(DescriptorJson.object()));
+        metadata.replace(Document.absent(FORMED).to(Map.of()));
         return formed();
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.cluster.controller;
 
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The nodes of the cluster, in its metadata: carried out on the metadata shard's leader. Blocking.
@@ -50,20 +50,22 @@ public final class NodeRegistry {
                     peer.node() + " has feature levels " + levels + ", the cluster is at " + metadata.featureLevel()
                             + "; start it with a build that has it");
         }
-        Map<NodeId, ObjectNode> all = documents();
-        Optional<ObjectNode> before = Optional.ofNullable(all.get(peer.node()));
-        Optional<NodeRecord> known = before.map(NodeRecord::read);
+        List<Document<NodeRecord>> all = metadata.documents(NodeRecord.PREFIX, NodeRecord.class);
+        String key = NodeRecord.key(peer.node());
+        Document<NodeRecord> before =
+                all.stream().filter(node -> node.key().equals(key)).findAny().orElse(Document.absent(key));
+        Optional<NodeRecord> known = before.value();
         known.ifPresent(record -> record.checkNotRemoved(peer));
         // A node that has moved may share its address with the record of one that is still down.
         if (known.filter(
                         record -> record.peer().equals(peer) && record.address().equals(address))
                 .isEmpty()) {
-            checkAddressFree(all.values(), peer, address);
+            checkAddressFree(all, peer, address);
         }
         known.filter(NodeRecord::isRegistered).ifPresent(record -> checkNotTakenOver(record, peer, address));
         NodeRecord update =
                 known.map(record -> record.registered(peer, address)).orElseGet(() -> NodeRecord.of(peer, address));
-        metadata.replace(NodeRecord.key(peer.node()), before, Optional.of(update.write()));
+        metadata.replace(before.to(update));
         return update;
     }
 
@@ -79,11 +81,10 @@ public final class NodeRegistry {
     }
 
     private NodeRecord change(NodeId node, UnaryOperator<NodeRecord> change) {
-        ObjectNode before = metadata.get(NodeRecord.key(node))
-                .filter(document -> NodeRecord.read(document).isRegistered())
-                .orElseThrow(() -> unknown(node));
-        NodeRecord after = change.apply(NodeRecord.read(before));
-        metadata.replace(NodeRecord.key(node), Optional.of(before), Optional.of(after.write()));
+        Document<NodeRecord> before = document(node);
+        NodeRecord after =
+                change.apply(before.value().filter(NodeRecord::isRegistered).orElseThrow(() -> unknown(node)));
+        metadata.replace(before.to(after));
         return after;
     }
 
@@ -93,9 +94,9 @@ public final class NodeRegistry {
                 "the cluster has no node " + node + "; it has " + registered().keySet());
     }
 
-    private static void checkAddressFree(Collection<ObjectNode> all, PeerId peer, String address) {
-        for (ObjectNode document : all) {
-            NodeRecord other = NodeRecord.read(document);
+    private static void checkAddressFree(List<Document<NodeRecord>> all, PeerId peer, String address) {
+        for (Document<NodeRecord> document : all) {
+            NodeRecord other = document.value().orElseThrow();
             if (other.isRegistered()
                     && other.address().equals(address)
                     && !other.node().equals(peer.node())) {
@@ -120,23 +121,16 @@ public final class NodeRegistry {
         }
     }
 
-    private Map<NodeId, ObjectNode> documents() {
-        Map<NodeId, ObjectNode> documents = new TreeMap<>();
-        metadata.list(NodeRecord.PREFIX)
-                .values()
-                .forEach(document -> documents.put(NodeRecord.read(document).node(), document));
-        return documents;
+    private Document<NodeRecord> document(NodeId node) {
+        return metadata.document(NodeRecord.key(node), NodeRecord.class);
     }
 
     /** Nodes that are part of the cluster, by name. */
     Map<NodeId, NodeRecord> registered() {
         Map<NodeId, NodeRecord> registered = new TreeMap<>();
-        documents().forEach((node, document) -> {
-            NodeRecord record = NodeRecord.read(document);
-            if (record.isRegistered()) {
-                registered.put(node, record);
-            }
-        });
+        metadata.list(NodeRecord.PREFIX, NodeRecord.class).stream()
+                .filter(NodeRecord::isRegistered)
+                .forEach(record -> registered.put(record.node(), record));
         return registered;
     }
 
@@ -152,14 +146,11 @@ public final class NodeRegistry {
     List<MetadataShard.Change> joining(Collection<Peer> peers) {
         List<MetadataShard.Change> changes = new ArrayList<>();
         for (Peer peer : peers) {
-            String key = NodeRecord.key(peer.id().node());
-            Optional<ObjectNode> document = metadata.get(key);
-            if (document.isPresent()) {
-                NodeRecord record = NodeRecord.read(document.get());
+            Document<NodeRecord> document = document(peer.id().node());
+            document.value().ifPresent(record -> {
                 record.checkNotRemoved(peer.id());
-                changes.add(new MetadataShard.Change(
-                        key, document, Optional.of(record.joins().write())));
-            }
+                changes.add(document.to(record.joins()));
+            });
         }
         return changes;
     }
@@ -170,8 +161,8 @@ public final class NodeRegistry {
      */
     public NodeRecord remove(NodeOps.Remove request) {
         NodeId node = request.node();
-        ObjectNode before = metadata.get(NodeRecord.key(node)).orElseThrow(() -> unknown(node));
-        NodeRecord known = NodeRecord.read(before);
+        Document<NodeRecord> before = document(node);
+        NodeRecord known = before.value().orElseThrow(() -> unknown(node));
         PeerId meant = request.peer().orElse(known.peer());
         if (known.removed().contains(meant)) {
             return known;
@@ -186,7 +177,7 @@ public final class NodeRegistry {
             return known;
         }
         NodeRecord removed = known.remove();
-        metadata.replace(NodeRecord.key(node), Optional.of(before), Optional.of(removed.write()));
+        metadata.replace(before.to(removed));
         return removed;
     }
 
@@ -194,8 +185,7 @@ public final class NodeRegistry {
     private void checkInNoShard(NodeId node) {
         List<String> remedies = new ArrayList<>();
         List<String> shards = new ArrayList<>();
-        for (ObjectNode document : metadata.list(ShardRecord.PREFIX).values()) {
-            ShardRecord record = ShardRecord.read(document);
+        for (ShardRecord record : metadata.list(ShardRecord.PREFIX, ShardRecord.class)) {
             String shard = record.descriptor().shard().value();
             boolean member = record.descriptor().peers().stream()
                     .anyMatch(peer -> peer.id().node().equals(node));
@@ -221,7 +211,7 @@ public final class NodeRegistry {
 
     /** Says whether this incarnation of a node was removed, or at which address it is registered. */
     public NodeOps.Standing standing(PeerId peer) {
-        Optional<NodeRecord> known = metadata.get(NodeRecord.key(peer.node())).map(NodeRecord::read);
+        Optional<NodeRecord> known = metadata.get(NodeRecord.key(peer.node()), NodeRecord.class);
         return new NodeOps.Standing(
                 metadata.cluster(),
                 known.filter(record -> record.removed().contains(peer)).map(record -> NodeRecord.textOfRemoved(peer)),

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.cluster.controller;
 
-import io.quorate.statemachine.cluster.metadata.AdminJson;
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.metadata.RosterJson;
@@ -16,7 +16,6 @@ import io.quorate.wal.engine.ReplicaRoster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Decides the replicas of gossip shards, on the metadata shard's leader, so that their changes have one order. Blocking. */
 public final class RosterOperations {
@@ -28,8 +27,8 @@ public final class RosterOperations {
      */
     public static MemberOps.Roster change(MetadataShard metadata, MemberOps.Change request) {
         String shard = request.shard().value();
-        Optional<ObjectNode> document = metadata.get(ShardRecord.key(shard));
-        ShardRecord record = document.map(ShardRecord::read)
+        Document<ShardRecord> document = metadata.document(ShardRecord.key(shard), ShardRecord.class);
+        ShardRecord record = document.value()
                 .filter(found -> found.descriptor().consensus().isMultiMaster())
                 .filter(found -> found.descriptor().generation().value() == request.generation())
                 .orElseThrow(
@@ -39,14 +38,16 @@ public final class RosterOperations {
                     record.state() == ShardRecord.State.CREATING ? AdminError.BEHIND : AdminError.UNKNOWN_SHARD;
             throw new AdminException(error, "shard '" + shard + "' is " + record.state());
         }
-        String key = RosterJson.key(record.descriptor());
-        Optional<ObjectNode> stored = metadata.get(key);
-        ReplicaRoster before = stored.map(RosterJson::read)
+        Document<MemberOps.Roster> stored =
+                metadata.document(RosterJson.key(record.descriptor()), MemberOps.Roster.class);
+        ReplicaRoster before = stored.value()
+                .map(MemberOps.Roster::roster)
                 .orElseGet(() -> ReplicaRoster.founding(record.descriptor().peers()));
         ReplicaRoster after = changed(shard, before, request.edit());
-        ObjectNode written = stored.filter(found -> after.equals(before)).orElseGet(() -> RosterJson.write(after));
+        MemberOps.Roster written = after.equals(before)
+                ? stored.value().orElse(new MemberOps.Roster(after, Optional.empty()))
+                : new MemberOps.Roster(after, request.edit().replaces());
         if (!after.equals(before)) {
-            request.edit().replaces().ifPresent(node -> written.put(RosterJson.REPLACES, node.value()));
             if (ExpectedMembers.check(request.expected(), record.descriptor())
                     .filter(expected -> !expected.equals(before.joined().keySet()))
                     .isPresent()) {
@@ -58,20 +59,15 @@ public final class RosterOperations {
             List<Peer> joining = new ArrayList<>(after.peers());
             joining.removeAll(before.peers());
             List<MetadataShard.Change> changes = new ArrayList<>(new NodeRegistry(metadata).joining(joining));
-            changes.add(new MetadataShard.Change(key, stored, Optional.of(written)));
-            changes.add(new MetadataShard.Change(
-                    record.key(),
-                    document,
-                    Optional.of(record.withMembers(after.peers()).write())));
+            changes.add(stored.to(written));
+            changes.add(document.to(record.withMembers(after.peers())));
             for (PossibleLoss loss :
                     losses(record.descriptor(), before, after, request.mayLoseWrites(), System.currentTimeMillis())) {
-                String lossKey = LossOps.PREFIX + loss.id();
-                changes.add(
-                        new MetadataShard.Change(lossKey, metadata.get(lossKey), Optional.of(AdminJson.write(loss))));
+                changes.add(metadata.document(LossOps.PREFIX + loss.id()).to(loss));
             }
             metadata.replaceAll(changes);
         }
-        return AdminJson.read(written, MemberOps.Roster.class);
+        return written;
     }
 
     /** Returns what a change may lose. A caller that does not say is believed, unless the node of a replica that leaves has a new disk. */

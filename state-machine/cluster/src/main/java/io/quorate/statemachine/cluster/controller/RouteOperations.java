@@ -1,6 +1,7 @@
 package io.quorate.statemachine.cluster.controller;
 
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.MetadataShard.Change;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
@@ -30,20 +31,21 @@ public final class RouteOperations {
                 .orElse(0);
         Map<String, Route> routes = new TreeMap<>();
         Map<String, Route> last = new TreeMap<>();
-        metadata.list(RouteJson.PREFIX).forEach((key, document) -> {
-            String name = key.substring(RouteJson.PREFIX.length());
-            last.put(name, RouteJson.read(document));
-            RouteJson.find(document).ifPresent(route -> routes.put(name, route));
-        });
+        for (Document<ObjectNode> document : metadata.documents(RouteJson.PREFIX, ObjectNode.class)) {
+            String name = document.key().substring(RouteJson.PREFIX.length());
+            document.value().map(RouteJson::read).ifPresent(route -> last.put(name, route));
+            document.value().flatMap(RouteJson::find).ifPresent(route -> routes.put(name, route));
+        }
         return new ShardOps.Routes(version, routes, last);
     }
 
     /** Returns the routes that have not ended. Any replica of the metadata may call this. */
     public static Map<String, Route> present(MetadataShard metadata) {
         Map<String, Route> routes = new TreeMap<>();
-        metadata.list(RouteJson.PREFIX)
-                .forEach((key, document) -> RouteJson.find(document)
-                        .ifPresent(route -> routes.put(key.substring(RouteJson.PREFIX.length()), route)));
+        for (Document<ObjectNode> document : metadata.documents(RouteJson.PREFIX, ObjectNode.class)) {
+            String name = document.key().substring(RouteJson.PREFIX.length());
+            document.value().flatMap(RouteJson::find).ifPresent(route -> routes.put(name, route));
+        }
         return routes;
     }
 
@@ -65,10 +67,9 @@ public final class RouteOperations {
                     "REFUSED", "shard " + MetadataShard.ID + " is the cluster's own, and takes no keys");
         }
         after.ifPresent(route -> route.shards().forEach(shard -> checkTakesKeys(metadata, name, shard)));
-        String key = RouteJson.PREFIX + name;
-        Optional<ObjectNode> document = metadata.get(key);
-        Optional<Route> last = document.map(RouteJson::read);
-        if (document.flatMap(RouteJson::find).equals(after)) {
+        Document<ObjectNode> document = metadata.document(RouteJson.PREFIX + name);
+        Optional<Route> last = document.value().map(RouteJson::read);
+        if (document.value().flatMap(RouteJson::find).equals(after)) {
             return request;
         }
         if (!last.equals(request.last())) {
@@ -79,14 +80,10 @@ public final class RouteOperations {
             return request;
         }
         List<Change> changes = new ArrayList<>();
-        changes.add(new Change(key, document, after.map(RouteJson::write).or(() -> last.map(RouteJson::writeEnded))));
+        changes.add(document.toOrDeleted(after.map(RouteJson::write).or(() -> last.map(RouteJson::writeEnded))));
         for (ShardId split : request.split()) {
-            String shard = ShardRecord.key(split.value());
-            metadata.get(shard)
-                    .ifPresent(record -> changes.add(new Change(
-                            shard,
-                            Optional.of(record),
-                            Optional.of(ShardRecord.read(record).asSplit().write()))));
+            Document<ShardRecord> shard = metadata.document(ShardRecord.key(split.value()), ShardRecord.class);
+            shard.value().ifPresent(record -> changes.add(shard.to(record.asSplit())));
         }
         metadata.replaceAll(changes);
         return request;
@@ -102,7 +99,7 @@ public final class RouteOperations {
     }
 
     private static Optional<ShardRecord> find(MetadataShard metadata, String shard) {
-        return metadata.get(ShardRecord.key(shard)).map(ShardRecord::read);
+        return metadata.get(ShardRecord.key(shard), ShardRecord.class);
     }
 
     /** A route and a shard of one name could not be told apart by commands; and who was split has clients that still know its name. */
@@ -114,7 +111,7 @@ public final class RouteOperations {
                             + " went to others by a route, and clients may still look for them"
                             + " here: choose another name");
         }
-        if (metadata.get(RouteJson.PREFIX + shard).flatMap(RouteJson::find).isPresent()) {
+        if (metadata.document(RouteJson.PREFIX + shard).value().flatMap(RouteJson::find).isPresent()) {
             throw new AdminException("EXISTS", "there is a route '" + shard + "', and a shard needs a name of its own");
         }
     }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.controller;
 
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -35,7 +36,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Carries out what the records of the metadata shard ask for, on its leader: gather, one step, note it, again. Every step may be
@@ -139,10 +139,10 @@ public final class ShardReconciler {
 
     private void tryToAdvance(MetadataShard metadata, ShardRecord record) {
         try {
-            Optional<ObjectNode> document = metadata.get(record.key());
-            document.map(ShardRecord::read)
+            Document<ShardRecord> document = metadata.document(record.key(), ShardRecord.class);
+            document.value()
                     .filter(ShardReconciler::needsStep)
-                    .ifPresent(latest -> advance(metadata, latest, document.get()));
+                    .ifPresent(latest -> advance(metadata, latest, document));
         } catch (AdminException e) {
             log.warn("shard {} stays {} for now: {}", record.descriptor().shard(), record.state(), e.getMessage());
         }
@@ -152,10 +152,10 @@ public final class ShardReconciler {
         return record.state() == ShardRecord.State.ACTIVE && record.isDoneEverywhere();
     }
 
-    private void advance(MetadataShard metadata, ShardRecord before, ObjectNode document) {
+    private void advance(MetadataShard metadata, ShardRecord before, Document<ShardRecord> document) {
         ShardRecord record = withUnknownMembers(before);
         if (!record.equals(before)) { // noted before anything is deleted: afterwards nobody could name them
-            metadata.replace(record.key(), Optional.of(document), Optional.of(record.write()));
+            metadata.replace(document.to(record));
             return;
         }
         Set<NodeId> done = new TreeSet<>(record.done());
@@ -168,7 +168,7 @@ public final class ShardReconciler {
         ShardRecord stepped = record.with(record.state(), done);
         ShardRecord next = stepped.with(nextState(stepped), done);
         if (!next.equals(before)) {
-            metadata.replace(record.key(), Optional.of(document), Optional.of(next.write()));
+            metadata.replace(document.to(next));
             log.info("shard {} is {} on {}", record.descriptor().shard(), next.state(), done);
             if (before.state() == ShardRecord.State.CREATING && next.state() == ShardRecord.State.ACTIVE) {
                 beginLeading(next);
@@ -228,8 +228,7 @@ public final class ShardReconciler {
         Set<NodeId> gone = new TreeSet<>();
         if (record.state() == ShardRecord.State.REMOVING) {
             for (Peer peer : record.descriptor().peers()) {
-                metadata.get(NodeRecord.key(peer.id().node()))
-                        .map(NodeRecord::read)
+                metadata.get(NodeRecord.key(peer.id().node()), NodeRecord.class)
                         .filter(node -> !node.isRegistered() || node.removed().contains(peer.id()))
                         .ifPresent(node -> gone.add(node.node()));
             }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.controller;
 
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
@@ -8,7 +9,6 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Lsn;
 import java.util.Optional;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Records of skips in the metadata: carried out on the metadata shard's leader. Blocking. */
 public final class SkipOperations {
@@ -22,27 +22,25 @@ public final class SkipOperations {
     public SkipRecord propose(SkipOps.Entry request) {
         Lsn lsn = request.lsn();
         ShardDescriptor descriptor = descriptor(request.shard());
-        Optional<ObjectNode> before = metadata.get(SkipRecord.key(descriptor, lsn));
-        if (isUnderWay(before)) {
-            return SkipRecord.read(before.get());
+        Document<SkipRecord> before = metadata.document(SkipRecord.key(descriptor, lsn), SkipRecord.class);
+        if (isUnderWay(before.value())) {
+            return before.value().orElseThrow();
         }
         // members that do not know yet that an earlier attempt was withdrawn take the later one for the valid one
-        int attempt =
-                before.map(SkipRecord::read).map(known -> known.attempt() + 1).orElse(1);
+        int attempt = before.value().map(known -> known.attempt() + 1).orElse(1);
         SkipRecord record = SkipRecord.proposed(descriptor, lsn, attempt);
-        metadata.replace(record.key(), before, Optional.of(record.write()));
+        metadata.replace(before.to(record));
         return record;
     }
 
     /** Answers with the shard, as {@code descriptor}, and whether a skip of the entry is {@code underWay}. */
     public SkipOps.Pending look(SkipOps.Entry request) {
         ShardDescriptor descriptor = descriptor(request.shard());
-        return new SkipOps.Pending(descriptor, isUnderWay(metadata.get(SkipRecord.key(descriptor, request.lsn()))));
+        return new SkipOps.Pending(descriptor, isUnderWay(metadata.get(SkipRecord.key(descriptor, request.lsn()), SkipRecord.class)));
     }
 
-    private static boolean isUnderWay(Optional<ObjectNode> document) {
-        return document.map(SkipRecord::read)
-                .filter(known -> known.state() != SkipRecord.State.WITHDRAWN)
+    private static boolean isUnderWay(Optional<SkipRecord> skip) {
+        return skip.filter(known -> known.state() != SkipRecord.State.WITHDRAWN)
                 .isPresent();
     }
 
@@ -51,8 +49,7 @@ public final class SkipOperations {
             throw new AdminException(
                     "REFUSED", "skips are recorded in the metadata shard, so none of its own entries can be skipped");
         }
-        return metadata.get(ShardRecord.key(shard))
-                .map(ShardRecord::read)
+        return metadata.get(ShardRecord.key(shard), ShardRecord.class)
                 .filter(record -> record.state() == ShardRecord.State.ACTIVE)
                 .orElseThrow(() -> new AdminException("UNKNOWN_SHARD", "no shard '" + shard + "' in the cluster"))
                 .descriptor();
@@ -64,16 +61,16 @@ public final class SkipOperations {
      */
     public SkipRecord conclude(SkipOps.Conclude request) {
         SkipRecord proposed = request.record();
-        ObjectNode before = metadata.get(proposed.key())
+        Document<SkipRecord> before = metadata.document(proposed.key(), SkipRecord.class);
+        SkipRecord known = before.value()
                 .orElseThrow(() -> new AdminException("INVALID", "no skip " + proposed.key() + " was proposed"));
-        SkipRecord known = SkipRecord.read(before);
         if (known.state() != SkipRecord.State.PROPOSED || known.attempt() != proposed.attempt()) {
             return known;
         }
         SkipRecord update = known.withPeers(proposed.shard().peers())
                 .withLost(proposed.lost())
                 .with(request.state(), request.checksum().orElse(0));
-        metadata.replace(known.key(), Optional.of(before), Optional.of(update.write()));
+        metadata.replace(before.to(update));
         return update;
     }
 
@@ -81,6 +78,6 @@ public final class SkipOperations {
     public SkipOps.Skips list(SkipOps.Find request) {
         String prefix = SkipRecord.prefix(request.shard(), request.generation());
         return new SkipOps.Skips(
-                metadata.list(prefix).values().stream().map(SkipRecord::read).toList());
+                metadata.list(prefix, SkipRecord.class));
     }
 }

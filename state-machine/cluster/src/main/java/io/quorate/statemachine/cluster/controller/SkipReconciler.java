@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.controller;
 
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
@@ -24,7 +25,6 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The metadata leader's part in skips of entries: tells the members what was decided until all know, also those that only another
@@ -55,8 +55,8 @@ final class SkipReconciler {
     /** One pass over all records. */
     void reconcile(MetadataShard metadata) {
         Set<String> open = new HashSet<>();
-        for (ObjectNode document : metadata.list(SkipRecord.PREFIX).values()) {
-            SkipRecord record = SkipRecord.read(document);
+        for (Document<SkipRecord> document : metadata.documents(SkipRecord.PREFIX, SkipRecord.class)) {
+            SkipRecord record = document.value().orElseThrow();
             try {
                 if (record.state() == SkipRecord.State.PROPOSED) {
                     open.add(question(record));
@@ -76,12 +76,12 @@ final class SkipReconciler {
         return record.key() + "#" + record.attempt();
     }
 
-    private void withdrawIfOld(MetadataShard metadata, SkipRecord record, ObjectNode document) {
+    private void withdrawIfOld(MetadataShard metadata, SkipRecord record, Document<SkipRecord> document) {
         long now = nanoTime.getAsLong();
         long since = openSince.computeIfAbsent(question(record), first -> now);
         if (now - since > openAtMost.toNanos()) {
             SkipRecord withdrawn = record.with(SkipRecord.State.WITHDRAWN, 0);
-            metadata.replace(record.key(), Optional.of(document), Optional.of(withdrawn.write()));
+            metadata.replace(document.to(withdrawn));
             log.warn(
                     "shard {}: the skip of entry {} was not concluded for {}: withdrawn",
                     record.shard().shard(),
@@ -90,7 +90,7 @@ final class SkipReconciler {
         }
     }
 
-    private void settle(MetadataShard metadata, SkipRecord record, ObjectNode document) {
+    private void settle(MetadataShard metadata, SkipRecord record, Document<SkipRecord> document) {
         Map<PeerId, Peer> members = membersNow(metadata, record.shard());
         Map<PeerId, Peer> all = new LinkedHashMap<>();
         record.shard().peers().forEach(peer -> all.put(peer.id(), peer));
@@ -103,7 +103,7 @@ final class SkipReconciler {
         }
         SkipRecord update = record.withPeers(all.values()).withDone(done);
         if (!update.equals(record)) {
-            metadata.replace(record.key(), Optional.of(document), Optional.of(update.write()));
+            metadata.replace(document.to(update));
         }
     }
 
@@ -136,8 +136,7 @@ final class SkipReconciler {
     /** Members of a shard in the same life, none if that is over: who is none any more needs to know nothing. */
     private static Map<PeerId, Peer> membersNow(MetadataShard metadata, ShardDescriptor asked) {
         Map<PeerId, Peer> members = new LinkedHashMap<>();
-        metadata.get(ShardRecord.key(asked.shard().value()))
-                .map(ShardRecord::read)
+        metadata.get(ShardRecord.key(asked.shard().value()), ShardRecord.class)
                 .filter(record -> record.state() == ShardRecord.State.ACTIVE)
                 .map(ShardRecord::descriptor)
                 .filter(now -> now.generation().equals(asked.generation()))

@@ -1,18 +1,9 @@
 package io.quorate.statemachine.cluster.metadata;
 
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
-import io.quorate.topology.Generation;
-import io.quorate.topology.Peer;
-import io.quorate.topology.PeerId;
-import io.quorate.topology.Role;
-import io.quorate.topology.ShardDescriptor;
-import io.quorate.topology.ShardId;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.VersionRange;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -20,25 +11,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The JSON forms of what operators and nodes say to one another. */
+/** The JSON forms of engines and version ranges, which are read more strictly than {@link AdminJson} reads a record. */
 public final class DescriptorJson {
     private DescriptorJson() {}
 
     public static ObjectNode object() {
         return JsonNodeFactory.instance.objectNode();
-    }
-
-    public static ObjectNode write(ShardDescriptor descriptor) {
-        ObjectNode node = object();
-        node.put("cluster", descriptor.cluster().toString());
-        node.put("shard", descriptor.shard().value());
-        node.put("generation", descriptor.generation().value());
-        node.put("application", descriptor.application());
-        node.put("applyVersion", descriptor.applyVersion());
-        node.put("standby", descriptor.standby());
-        node.putArray("peers");
-        descriptor.peers().forEach(peer -> node.withArray("/peers").add(write(peer)));
-        return putConsensus(node, descriptor.consensus());
     }
 
     /** Adds {@code consensus} and {@code consensusOptions}. Raft adds nothing, so its documents are those of earlier builds. */
@@ -62,31 +40,6 @@ public final class DescriptorJson {
         Map<String, String> options = new TreeMap<>();
         given.propertyNames().forEach(name -> options.put(name, text(given, name)));
         return parse(() -> new Consensus(engine, options).checked());
-    }
-
-    public static ObjectNode write(Peer peer) {
-        return object().put("id", peer.id().toString())
-                .put("address", peer.address())
-                .put("role", peer.role().name());
-    }
-
-    public static ShardDescriptor readDescriptor(JsonNode node) {
-        List<Peer> peers = new ArrayList<>();
-        node.path("peers").forEach(peer -> peers.add(readPeer(peer)));
-        return parse(() -> new ShardDescriptor(
-                ClusterId.parse(text(node, "cluster")),
-                new ShardId(text(node, "shard")),
-                new Generation(node.path("generation").asLong(0)),
-                text(node, "application"),
-                node.path("applyVersion").asInt(1),
-                node.path("standby").asBoolean(false),
-                peers,
-                readConsensus(node)));
-    }
-
-    public static Peer readPeer(JsonNode node) {
-        return parse(() ->
-                new Peer(PeerId.parse(text(node, "id")), text(node, "address"), Role.valueOf(text(node, "role"))));
     }
 
     public static ObjectNode write(VersionRange range) {

@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Reads {@link ClusterFacts} from any replica of the metadata. One that lags gives old facts, which change nothing when merged. Blocking. */
 public final class MetadataFacts {
@@ -26,34 +25,35 @@ public final class MetadataFacts {
      * @param knownLsn the shards' records up to this LSN are part of {@code known}, and are not parsed again; -1 for none
      */
     public static ClusterFacts read(MetadataShard metadata, ClusterFacts known, long knownLsn) {
-        Optional<Generation> recorded = metadata.get(ShardRecord.key(MetadataShard.ID.value()))
-                .map(own -> ShardRecord.read(own).descriptor().generation());
+        Optional<Generation> recorded = metadata.get(ShardRecord.key(MetadataShard.ID.value()), ShardRecord.class)
+                .map(own -> own.descriptor().generation());
         if (!recorded.equals(Optional.of(metadata.generation()))) {
             return ClusterFacts.NONE;
         }
         // A node leaves its shards before the cluster, and a record keeps its initial members until it has a roster.
         // Reading in this order keeps both true while the metadata changes.
         Set<PeerId> removed = new HashSet<>(known.removed());
-        for (ObjectNode document : metadata.list(NodeRecord.PREFIX).values()) {
-            NodeRecord node = NodeRecord.read(document);
+        for (NodeRecord node : metadata.list(NodeRecord.PREFIX, NodeRecord.class)) {
             removed.remove(node.peer());
             removed.addAll(node.removed());
         }
         Map<ShardRecord, Long> records = new HashMap<>();
         long afterLsn = metadata.lastChange(RosterJson.PREFIX) > knownLsn ? -1 : knownLsn;
-        metadata.visit(ShardRecord.PREFIX, afterLsn, (document, lsn) -> records.put(ShardRecord.read(document), lsn));
-        Map<String, ObjectNode> rosters = metadata.list(RosterJson.PREFIX);
+        metadata.visit(ShardRecord.PREFIX, ShardRecord.class, afterLsn, records::put);
+        Map<String, ReplicaRoster> rosters = new HashMap<>();
+        metadata.documents(RosterJson.PREFIX, ReplicaRoster.class)
+                .forEach(roster -> rosters.put(roster.key(), roster.value().orElseThrow()));
         Map<ShardId, ShardFact> shards = new HashMap<>(known.shards());
         shards.values().removeIf(fact -> fact.stage() != ShardFact.Stage.REMOVED);
         records.forEach((record, lsn) -> shards.put(record.descriptor().shard(), factOf(record, lsn, rosters)));
         return ClusterFacts.decided(metadata.generation(), shards, removed);
     }
 
-    private static ShardFact factOf(ShardRecord record, long lsn, Map<String, ObjectNode> rosters) {
+    private static ShardFact factOf(ShardRecord record, long lsn, Map<String, ReplicaRoster> rosters) {
         ShardDescriptor shard = record.descriptor();
         boolean gossip = shard.consensus().isMultiMaster();
         ReplicaRoster roster = gossip && rosters.containsKey(RosterJson.key(shard))
-                ? RosterJson.read(rosters.get(RosterJson.key(shard)))
+                ? rosters.get(RosterJson.key(shard))
                 : ReplicaRoster.founding(shard.peers());
         Map<PeerId, Long> joined = new HashMap<>();
         roster.joined().forEach((peer, version) -> joined.put(peer.id(), version));

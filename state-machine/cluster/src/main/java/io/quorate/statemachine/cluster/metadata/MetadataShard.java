@@ -26,10 +26,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
@@ -44,6 +42,9 @@ import tools.jackson.databind.node.ObjectNode;
 public final class MetadataShard {
     public static final ShardId ID = ShardId.METADATA;
     public static final String APPLICATION = "kv";
+
+    /** The key of the cluster's id. */
+    public static final String CLUSTER_KEY = "cluster";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -100,9 +101,8 @@ public final class MetadataShard {
     /** @throws AdminException {@code BEHIND} until a recovery has recorded the survivors' shards, which ends with this shard's record */
     public void requireRepaired() {
         if (!generation().equals(Generation.FIRST)
-                && get(ShardRecord.key(ID.value()))
-                        .filter(own ->
-                                ShardRecord.read(own).descriptor().generation().equals(generation()))
+                && get(ShardRecord.key(ID.value()), ShardRecord.class)
+                        .filter(own -> own.descriptor().generation().equals(generation()))
                         .isEmpty()) {
             throw new AdminException("BEHIND", "the metadata may lack shards until 'quorate recover' has finished");
         }
@@ -112,8 +112,7 @@ public final class MetadataShard {
     public Set<UUID> groups() {
         requireRepaired();
         Set<UUID> groups = new HashSet<>(Set.of(shard.descriptor().chunkGroupId()));
-        for (ObjectNode document : list(ShardRecord.PREFIX).values()) {
-            ShardRecord record = ShardRecord.read(document);
+        for (ShardRecord record : list(ShardRecord.PREFIX, ShardRecord.class)) {
             if (record.state() != ShardRecord.State.REMOVED) {
                 groups.add(record.descriptor().chunkGroupId());
             }
@@ -121,18 +120,25 @@ public final class MetadataShard {
         return groups;
     }
 
-    /** All documents whose key begins with the prefix, as of now. */
-    public Map<String, ObjectNode> list(String prefix) {
-        Map<String, ObjectNode> found = new TreeMap<>();
-        scan(prefix, entry -> found.put(entry.key().utf8(), parse(entry.value())));
+    /** Returns the records whose key begins with the prefix, in the order of their keys. */
+    public <T> List<T> list(String prefix, Class<T> type) {
+        return documents(prefix, type).stream()
+                .map(document -> document.value().orElseThrow())
+                .toList();
+    }
+
+    /** Does the same for a caller that may change them. */
+    public <T> List<Document<T>> documents(String prefix, Class<T> type) {
+        List<Document<T>> found = new ArrayList<>();
+        scan(prefix, entry -> found.add(documentOf(entry, type)));
         return found;
     }
 
     /** Visits the documents whose key begins with the prefix, if they changed after an LSN, each with the LSN of its last change. */
-    void visit(String prefix, long afterLsn, BiConsumer<ObjectNode, Long> each) {
+    <T> void visit(String prefix, Class<T> type, long afterLsn, BiConsumer<T, Long> each) {
         scan(prefix, entry -> {
             if (entry.version() > afterLsn) {
-                each.accept(parse(entry.value()), entry.version());
+                each.accept(decode(entry.value(), type), entry.version());
             }
         });
     }
@@ -145,12 +151,12 @@ public final class MetadataShard {
     }
 
     /** Returns the documents whose key begins with the prefix, in a copy of this shard's state. */
-    public static List<ObjectNode> listIn(StateView state, String prefix) {
-        List<ObjectNode> found = new ArrayList<>();
+    public static <T> List<T> listIn(StateView state, String prefix, Class<T> type) {
+        List<T> found = new ArrayList<>();
         scan(
                 query -> KvResult.decode(new KvApplication().query(query.encode(), state)),
                 prefix,
-                entry -> found.add(parse(entry.value())));
+                entry -> found.add(decode(entry.value(), type)));
         return found;
     }
 
@@ -168,9 +174,23 @@ public final class MetadataShard {
         }
     }
 
-    public Optional<ObjectNode> get(String key) {
+    public <T> Optional<T> get(String key, Class<T> type) {
+        return document(key, type).value();
+    }
+
+    /** Does the same for a caller that may change it. */
+    public <T> Document<T> document(String key, Class<T> type) {
         KvResult.Found found = (KvResult.Found) query(KvQuery.get(Bytes.utf8(key)));
-        return found.entry().map(entry -> parse(entry.value()));
+        return found.entry().map(entry -> documentOf(entry, type)).orElseGet(() -> Document.absent(key));
+    }
+
+    /** Reads a key whose record may have any type or version. */
+    public Document<ObjectNode> document(String key) {
+        return document(key, ObjectNode.class);
+    }
+
+    private static <T> Document<T> documentOf(KvEntry entry, Class<T> type) {
+        return new Document<>(entry.key().utf8(), Optional.of(entry.value()), Optional.of(decode(entry.value(), type)));
     }
 
     private KvResult query(KvQuery query) {
@@ -191,11 +211,19 @@ public final class MetadataShard {
      * @param expected what it still must be; empty: absent
      * @param update what it becomes; empty: absent
      */
-    public record Change(String key, Optional<ObjectNode> expected, Optional<ObjectNode> update) {}
+    public record Change(String key, Optional<Bytes> expected, Optional<Bytes> update) {}
+
+    /** Stores a record unless the key has one. */
+    public void putIfAbsent(String key, Object record) {
+        Document<?> before = document(key);
+        if (before.value().isEmpty()) {
+            replace(before.to(record));
+        }
+    }
 
     /** As {@link #replaceAll}, of one document. A repetition of a change that was made succeeds. */
-    public void replace(String key, Optional<ObjectNode> expected, Optional<ObjectNode> update) {
-        replaceAll(List.of(new Change(key, expected, update)));
+    public void replace(Change change) {
+        replaceAll(List.of(change));
     }
 
     /**
@@ -227,10 +255,8 @@ public final class MetadataShard {
         for (Change change : changes) {
             Bytes key = Bytes.utf8(change.key());
             change.expected()
-                    .map(MetadataShard::encode)
                     .ifPresentOrElse(value -> transaction.ifValueIs(key, value), () -> transaction.ifAbsent(key));
             change.update()
-                    .map(MetadataShard::encode)
                     .ifPresentOrElse(value -> transaction.put(key, value), () -> transaction.delete(key));
         }
         return transaction.build();
@@ -240,7 +266,7 @@ public final class MetadataShard {
         return changes.size() == 1
                 && failed.actual()
                         .map(KvEntry::value)
-                        .equals(changes.get(0).update().map(MetadataShard::encode));
+                        .equals(changes.get(0).update());
     }
 
     private static String reason(AppendOutcome outcome) {
@@ -255,13 +281,10 @@ public final class MetadataShard {
                 : "it is on the leader's disk only";
     }
 
-    private static Bytes encode(ObjectNode document) {
-        return Bytes.utf8(document.toString());
-    }
-
-    static ObjectNode parse(Bytes document) {
+    /** @throws AdminException if the stored bytes are not JSON, or do not fit the type */
+    public static <T> T decode(Bytes document, Class<T> type) {
         try {
-            return (ObjectNode) Json.parse(document.utf8());
+            return AdminJson.read(Json.parse(document.utf8()), type);
         } catch (IOException e) {
             throw new AdminException("METADATA_DAMAGED", "a document of the metadata shard is no JSON: " + document, e);
         }

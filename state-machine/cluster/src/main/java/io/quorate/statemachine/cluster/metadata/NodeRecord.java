@@ -1,15 +1,15 @@
 package io.quorate.statemachine.cluster.metadata;
 
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.wal.stripe.chunk.ChunkUse;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A node in the metadata. Its document stays when it is removed, for the lives of its disk that are over.
@@ -120,36 +120,24 @@ public record NodeRecord(
                 + " it: it is a new peer then, which 'quorate peers add SHARD HOST:PORT' makes a member";
     }
 
-    public ObjectNode write() {
-        ObjectNode node = DescriptorJson.object();
-        node.put("peer", peer.toString());
-        node.put("address", address);
-        if (!zone.isEmpty()) {
-            node.put("zone", zone);
+    /** The JSON form. A document without a state is of a build that removed no nodes. */
+    record Form(
+            PeerId peer,
+            String address,
+            @IfSet String zone,
+            Optional<ChunkUse> chunks,
+            Optional<State> state,
+            long joined,
+            Set<PeerId> removed) {
+        static Form of(NodeRecord it) {
+            Optional<ChunkUse> chunks = Optional.of(it.chunks).filter(use -> use != ChunkUse.NORMAL);
+            return new Form(
+                    it.peer, it.address, it.zone, chunks, Optional.of(it.state), it.joined, new TreeSet<>(it.removed));
         }
-        if (chunks != ChunkUse.NORMAL) {
-            node.put("chunks", chunks.toString());
-        }
-        node.put("state", state.name());
-        node.put("joined", joined);
-        node.putArray("removed");
-        new TreeSet<>(removed).forEach(life -> node.withArray("/removed").add(life.toString()));
-        return node;
-    }
 
-    /** A document without a state is of a build that removed no nodes. */
-    public static NodeRecord read(JsonNode node) {
-        return DescriptorJson.parse(() -> {
-            Set<PeerId> removed = new TreeSet<>();
-            node.path("removed").forEach(life -> removed.add(PeerId.parse(life.asString(""))));
-            return new NodeRecord(
-                    PeerId.parse(node.path("peer").asString("")),
-                    node.path("address").asString(""),
-                    node.path("zone").asString(""),
-                    ChunkUse.parse(node.path("chunks").asString(ChunkUse.NORMAL.toString())),
-                    State.valueOf(node.path("state").asString(State.REGISTERED.name())),
-                    node.path("joined").asLong(0),
-                    removed);
-        });
+        NodeRecord value() {
+            ChunkUse use = chunks.orElse(ChunkUse.NORMAL);
+            return new NodeRecord(peer, address, zone, use, state.orElse(State.REGISTERED), joined, removed);
+        }
     }
 }

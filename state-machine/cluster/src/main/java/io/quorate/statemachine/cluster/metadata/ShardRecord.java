@@ -129,7 +129,7 @@ public record ShardRecord(
         if (declared.count() > 0) {
             node.set("declaredVoters", declared.write());
         }
-        node.set("descriptor", DescriptorJson.write(descriptor));
+        node.set("descriptor", AdminJson.write(descriptor));
         return node;
     }
 
@@ -138,7 +138,7 @@ public record ShardRecord(
             Set<NodeId> done = new TreeSet<>();
             node.path("done").forEach(name -> done.add(new NodeId(name.asString(""))));
             return new ShardRecord(
-                    DescriptorJson.readDescriptor(node.path("descriptor")),
+                    AdminJson.read(node.path("descriptor"), ShardDescriptor.class),
                     State.valueOf(DescriptorJson.text(node, "state")),
                     done,
                     node.path("split").asBoolean(false),

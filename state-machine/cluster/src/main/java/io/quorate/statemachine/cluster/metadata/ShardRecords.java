@@ -16,7 +16,7 @@ public final class ShardRecords {
         Map<Bytes, ShardRecord> now = new LinkedHashMap<>();
         metadata.scan(ShardRecord.PREFIX, entry -> {
             ShardRecord known = before.get(entry.value());
-            now.put(entry.value(), known != null ? known : ShardRecord.read(MetadataShard.parse(entry.value())));
+            now.put(entry.value(), known != null ? known : MetadataShard.decode(entry.value(), ShardRecord.class));
         });
         parsed = now;
         return List.copyOf(now.values());

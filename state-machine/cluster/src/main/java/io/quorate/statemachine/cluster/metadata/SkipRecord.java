@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.metadata;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.statemachine.store.apply.SkipMark;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
@@ -8,14 +9,13 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The skip of one entry, in the metadata: the one place that decides it, by compare-and-set.
@@ -29,7 +29,13 @@ import tools.jackson.databind.node.ObjectNode;
  * @param lost members that promised nothing, since an operator gave them up: they are taken out of the shard before anything else
  */
 public record SkipRecord(
-        ShardDescriptor shard, Lsn lsn, int attempt, State state, int checksum, Set<String> done, Set<String> lost)
+        @JsonProperty("descriptor") ShardDescriptor shard,
+        Lsn lsn,
+        int attempt,
+        State state,
+        int checksum,
+        Set<String> done,
+        Set<String> lost)
         implements SkipInfo {
     /** Life of a skip in the metadata. */
     public enum State {
@@ -44,8 +50,8 @@ public record SkipRecord(
     public static final String PREFIX = "skip/";
 
     public SkipRecord {
-        done = Set.copyOf(done);
-        lost = Set.copyOf(lost);
+        done = Collections.unmodifiableSet(new TreeSet<>(done));
+        lost = Collections.unmodifiableSet(new TreeSet<>(lost));
     }
 
     /** The first question on an entry, or the next. */
@@ -118,36 +124,5 @@ public record SkipRecord(
             case WITHDRAWN -> SkipMark.State.RELEASED;
         };
         return new SkipMark(lsn, attempt, mark, checksum);
-    }
-
-    public ObjectNode write() {
-        ObjectNode node = DescriptorJson.object();
-        node.set("descriptor", DescriptorJson.write(shard));
-        node.put("lsn", lsn.value());
-        node.put("attempt", attempt);
-        node.put("state", state.name());
-        node.put("checksum", checksum);
-        node.putArray("done");
-        new TreeSet<>(done).forEach(node.withArray("/done")::add);
-        node.putArray("lost");
-        new TreeSet<>(lost).forEach(node.withArray("/lost")::add);
-        return node;
-    }
-
-    public static SkipRecord read(JsonNode node) {
-        return DescriptorJson.parse(() -> new SkipRecord(
-                DescriptorJson.readDescriptor(node.path("descriptor")),
-                new Lsn(node.path("lsn").asLong(0)),
-                node.path("attempt").asInt(0),
-                State.valueOf(DescriptorJson.text(node, "state")),
-                node.path("checksum").asInt(0),
-                texts(node.path("done")),
-                texts(node.path("lost"))));
-    }
-
-    private static Set<String> texts(JsonNode list) {
-        Set<String> texts = new TreeSet<>();
-        list.forEach(text -> texts.add(text.asString("")));
-        return texts;
     }
 }

@@ -7,7 +7,6 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
-import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -63,8 +62,7 @@ final class ValueBindings {
                 text -> Bytes.wrap(Base64.getDecoder().decode(text)));
         bind(Lsn.class, Long.class, Lsn::value, Lsn::new);
         bind(Generation.class, Long.class, Generation::value, Generation::new);
-        bind(Peer.class, JsonNode.class, DescriptorJson::write, DescriptorJson::readPeer);
-        bind(ShardDescriptor.class, JsonNode.class, DescriptorJson::write, DescriptorJson::readDescriptor);
+        bind(ShardDescriptor.class, DescriptorForm.class, DescriptorForm::of, DescriptorForm::value);
         bind(VersionRange.class, JsonNode.class, DescriptorJson::write, DescriptorJson::readRange);
         bind(
                 Consensus.class,
@@ -72,10 +70,9 @@ final class ValueBindings {
                 engine -> DescriptorJson.putConsensus(DescriptorJson.object(), engine),
                 DescriptorJson::readConsensus);
         bind(ChunkUse.class, String.class, ChunkUse::toString, ChunkUse::parse);
-        bind(NodeRecord.class, JsonNode.class, NodeRecord::write, NodeRecord::read);
+        bind(NodeRecord.class, NodeRecord.Form.class, NodeRecord.Form::of, NodeRecord.Form::value);
         bind(ShardRecord.class, ObjectNode.class, ShardRecord::write, ShardRecord::read);
-        bind(SkipRecord.class, JsonNode.class, SkipRecord::write, SkipRecord::read);
-        bind(ReplicaRoster.class, JsonNode.class, RosterJson::write, RosterJson::read);
+        bind(ReplicaRoster.class, RosterJson.class, RosterJson::of, RosterJson::value);
         bind(Route.class, JsonNode.class, RouteJson::write, RouteJson::read);
         bind(Instant.class, String.class, Instant::toString, Instant::parse);
         bind(Duration.class, Long.class, Duration::toMillis, Duration::ofMillis);
@@ -128,7 +125,8 @@ final class ValueBindings {
                 context.writeValue(out, write.apply(value));
                 return;
             }
-            for (Map.Entry<String, JsonNode> field : ((JsonNode) write.apply(value)).properties()) {
+            for (Map.Entry<String, JsonNode> field :
+                    AdminJson.write(write.apply(value)).properties()) {
                 context.defaultSerializeProperty(field.getKey(), field.getValue(), out);
             }
         }

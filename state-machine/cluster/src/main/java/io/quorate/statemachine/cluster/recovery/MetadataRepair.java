@@ -1,7 +1,7 @@
 package io.quorate.statemachine.cluster.recovery;
 
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.RosterJson;
@@ -13,14 +13,13 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ReplicaRoster;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Brings the metadata, which may have lost its latest changes, in line with what the survivors serve. Runs on its leader. Blocking. */
 public record MetadataRepair(MetadataShard metadata) {
-    private static final String CLUSTER_KEY = "cluster";
     private static final Comparator<SkipRecord> BY_PROGRESS = Comparator.comparing(
                     (SkipRecord skip) -> skip.state() == SkipRecord.State.DECIDED)
             .thenComparingInt(SkipRecord::attempt)
@@ -35,42 +34,33 @@ public record MetadataRepair(MetadataShard metadata) {
                 .sorted(Comparator.comparing(shard -> shard.descriptor().shard().equals(MetadataShard.ID)))
                 .forEachOrdered(this::adoptShard);
         request.skips().forEach(this::adoptSkip);
-        if (metadata.get(CLUSTER_KEY).isEmpty()) {
-            put(
-                    CLUSTER_KEY,
-                    Optional.empty(),
-                    DescriptorJson.object().put("id", metadata.cluster().toString()));
-        }
+        metadata.putIfAbsent(MetadataShard.CLUSTER_KEY, Map.of("id", metadata.cluster()));
     }
 
     /** A shard takes no new member unless the metadata can tell that member of every skipped entry. */
     private void adoptSkip(SkipRecord found) {
-        Optional<ObjectNode> before = metadata.get(found.key());
-        if (before.filter(known -> BY_PROGRESS.compare(SkipRecord.read(known), found) >= 0)
+        Document<SkipRecord> before = metadata.document(found.key(), SkipRecord.class);
+        if (before.value()
+                .filter(known -> BY_PROGRESS.compare(known, found) >= 0)
                 .isEmpty()) {
-            put(found.key(), before, found.write());
+            put(before.to(found));
         }
     }
 
     private void adoptNode(Peer peer) {
-        String key = NodeRecord.key(peer.id().node());
-        Optional<ObjectNode> before = metadata.get(key);
-        Optional<NodeRecord> known = before.map(NodeRecord::read);
+        Document<NodeRecord> before = metadata.document(NodeRecord.key(peer.id().node()), NodeRecord.class);
+        Optional<NodeRecord> known = before.value();
         if (known.filter(record -> record.removed().contains(peer.id())).isEmpty()) {
-            put(
-                    key,
-                    before,
-                    known.map(record -> record.registered(peer.id(), peer.address()))
-                            .orElseGet(() -> NodeRecord.of(peer.id(), peer.address()))
-                            .write());
+            put(before.to(known.map(record -> record.registered(peer.id(), peer.address()))
+                            .orElseGet(() -> NodeRecord.of(peer.id(), peer.address()))));
         }
     }
 
     private void adoptShard(RecoveryProtocol.Served found) {
         ShardDescriptor shard = found.descriptor();
-        String key = ShardRecord.key(shard.shard().value());
-        Optional<ObjectNode> before = metadata.get(key);
-        Optional<ShardRecord> known = before.map(ShardRecord::read);
+        Document<ShardRecord> before =
+                metadata.document(ShardRecord.key(shard.shard().value()), ShardRecord.class);
+        Optional<ShardRecord> known = before.value();
         Optional<ShardRecord> same = known.filter(record -> record.descriptor()
                 .generation()
                 .created()
@@ -81,14 +71,14 @@ public record MetadataRepair(MetadataShard metadata) {
             return;
         }
         if (found.roster().isPresent()) {
-            Optional<ObjectNode> stored = metadata.get(RosterJson.key(shard));
+            Document<ReplicaRoster> stored = metadata.document(RosterJson.key(shard), ReplicaRoster.class);
             ReplicaRoster roster = found.roster().get();
-            ReplicaRoster recovered = stored.map(RosterJson::read)
+            ReplicaRoster recovered = stored.value()
                     .filter(its -> its.version() >= roster.version())
                     .orElse(roster)
                     .recoveredBy(metadata.generation());
-            if (!stored.map(RosterJson::read).equals(Optional.of(recovered))) {
-                put(RosterJson.key(shard), stored, RosterJson.write(recovered));
+            if (!stored.value().equals(Optional.of(recovered))) {
+                put(stored.to(recovered));
             }
         }
         ShardRecord record = age == 0
@@ -102,7 +92,7 @@ public record MetadataRepair(MetadataShard metadata) {
                         same.filter(ShardRecord::split).isPresent(),
                         Optional.empty(),
                         found.declared().orElse(DeclaredVoters.NONE));
-        put(key, before, record.write());
+        put(before.to(record));
     }
 
     /** Returns true if the shard was removed, or is being removed. */
@@ -117,24 +107,20 @@ public record MetadataRepair(MetadataShard metadata) {
      */
     public void remove(Set<PeerId> lost, List<Peer> located) {
         located.forEach(this::recordLost);
-        metadata.list(NodeRecord.PREFIX).forEach((key, document) -> {
-            NodeRecord record = NodeRecord.read(document);
-            if (lost.contains(record.peer())) {
-                put(key, Optional.of(document), record.remove().write());
-            }
-        });
+        for (Document<NodeRecord> node : metadata.documents(NodeRecord.PREFIX, NodeRecord.class)) {
+            node.value().filter(it -> lost.contains(it.peer())).ifPresent(it -> put(node.to(it.remove())));
+        }
     }
 
     private void recordLost(Peer peer) {
-        String key = NodeRecord.key(peer.id().node());
-        Optional<ObjectNode> before = metadata.get(key);
-        NodeRecord known = before.map(NodeRecord::read).orElseGet(() -> NodeRecord.of(peer.id(), peer.address()));
-        put(key, before, known.remove(peer.id()).write());
+        Document<NodeRecord> before = metadata.document(NodeRecord.key(peer.id().node()), NodeRecord.class);
+        NodeRecord known = before.value().orElseGet(() -> NodeRecord.of(peer.id(), peer.address()));
+        put(before.to(known.remove(peer.id())));
     }
 
-    private void put(String key, Optional<ObjectNode> before, ObjectNode after) {
-        if (!before.map(ObjectNode::toString).equals(Optional.of(after.toString()))) {
-            metadata.replace(key, before, Optional.of(after));
+    private void put(MetadataShard.Change change) {
+        if (!change.expected().equals(change.update())) {
+            metadata.replace(change);
         }
     }
 }

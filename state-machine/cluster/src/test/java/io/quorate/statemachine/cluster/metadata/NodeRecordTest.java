@@ -11,6 +11,7 @@ import io.quorate.topology.PeerId;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 class NodeRecordTest {
     private static final PeerId FIRST = new PeerId(new NodeId("n1"), new Incarnation(1));
@@ -25,14 +26,14 @@ class NodeRecordTest {
                 NEW.joins().joins(),
                 NEW.remove(),
                 NEW.remove().registered(SECOND, "127.0.0.1:7002").joins().remove())) {
-            assertThat(NodeRecord.read(record.write())).isEqualTo(record);
+            assertThat(AdminJson.read(AdminJson.write(record), NodeRecord.class)).isEqualTo(record);
         }
     }
 
     @Test
     void aDocumentOfABuildThatRemovedNoNodesIsOfOneThatIsThere() {
-        assertThat(NodeRecord.read(
-                        DescriptorJson.object().put("peer", FIRST.toString()).put("address", ADDRESS)))
+        assertThat(AdminJson.read(
+                        DescriptorJson.object().put("peer", FIRST.toString()).put("address", ADDRESS), NodeRecord.class))
                 .isEqualTo(NEW);
     }
 
@@ -53,18 +54,18 @@ class NodeRecordTest {
 
     @Test
     void whoeverLookedBeforeItBecameAMemberSeesThatItDid() {
-        assertThat(NEW.joins().write()).isNotEqualTo(NEW.write());
-        assertThat(NEW.registered(FIRST, ADDRESS).write())
+        assertThat(AdminJson.<ObjectNode>write(NEW.joins())).isNotEqualTo(AdminJson.<ObjectNode>write(NEW));
+        assertThat(AdminJson.<ObjectNode>write(NEW.registered(FIRST, ADDRESS)))
                 .as("registered again")
-                .isEqualTo(NEW.write());
+                .isEqualTo(AdminJson.<ObjectNode>write(NEW));
     }
 
     @Test
     void aSpareIsOneUntilItIsRemoved() {
         NodeRecord spare = NEW.in("rack-a").given(ChunkUse.SPARE);
         assertThat(spare.zone()).isEqualTo("rack-a");
-        NodeRecord later = NodeRecord.read(
-                spare.in("rack-b").joins().registered(SECOND, "127.0.0.1:7002").write());
+        NodeRecord later = AdminJson.read(
+                AdminJson.write(spare.in("rack-b").joins().registered(SECOND, "127.0.0.1:7002")), NodeRecord.class);
         assertThat(later.chunks()).isEqualTo(ChunkUse.SPARE);
         assertThat(spare.remove().registered(SECOND, ADDRESS).chunks()).isEqualTo(NORMAL);
     }

@@ -38,15 +38,15 @@ class SkipRecordTest {
     @Test
     void aRecordIsReadAsItWasWritten() {
         SkipRecord decided = proposed.withLost(Set.of(third)).with(SkipRecord.State.DECIDED, 42);
-        assertThat(SkipRecord.read(decided.write())).isEqualTo(decided);
-        assertThat(SkipRecord.read(proposed.write())).isEqualTo(proposed);
+        assertThat(AdminJson.read(AdminJson.write(decided), SkipRecord.class)).isEqualTo(decided);
+        assertThat(AdminJson.read(AdminJson.write(proposed), SkipRecord.class)).isEqualTo(proposed);
     }
 
     @Test
     void aDocumentOfABuildThatGaveNobodyUpHasNobodyLost() {
-        ObjectNode document = proposed.write();
+        ObjectNode document = AdminJson.write(proposed);
         document.remove("lost");
-        assertThat(SkipRecord.read(document)).isEqualTo(proposed);
+        assertThat(AdminJson.read(document, SkipRecord.class)).isEqualTo(proposed);
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.quorate.statemachine.node.lineage;
 import io.quorate.statemachine.client.authority.Ruling;
 import io.quorate.statemachine.client.authority.ShardFact;
 import io.quorate.statemachine.client.concurrent.PeriodicWork;
-import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.LossOps;
@@ -191,9 +190,7 @@ public final class HostedLineage implements LineagePort, AutoCloseable {
         try {
             return host.find(ShardId.METADATA)
                     .filter(replica -> replica.shipping().fencing().readyEpoch().isPresent())
-                    .map(metadata -> MetadataShard.local(metadata).list(LossOps.PREFIX).values().stream()
-                            .map(json -> AdminJson.read(json, PossibleLoss.class))
-                            .toList());
+                    .map(metadata -> MetadataShard.local(metadata).list(LossOps.PREFIX, PossibleLoss.class));
         } catch (AdminException unreadable) {
             return Optional.empty(); // The status reports that, and the next check tries again.
         }

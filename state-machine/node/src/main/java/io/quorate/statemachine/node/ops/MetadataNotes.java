@@ -1,6 +1,6 @@
 package io.quorate.statemachine.node.ops;
 
-import io.quorate.statemachine.cluster.metadata.AdminJson;
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -12,8 +12,6 @@ import io.quorate.topology.ShardId;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Records under one prefix of the metadata, which its leader shows in its status. Thread-safe; calls block. */
 final class MetadataNotes<T extends Record> {
@@ -47,20 +45,15 @@ final class MetadataNotes<T extends Record> {
 
     /** Returns the shard that a note is about, or nothing if that was removed, even if another has its name now. */
     static Optional<ShardDescriptor> shardOf(MetadataShard metadata, ShardId name, UUID chunkGroup) {
-        return metadata.get(ShardRecord.key(name.value()))
-                .map(ShardRecord::read)
+        return metadata.get(ShardRecord.key(name.value()), ShardRecord.class)
                 .filter(record ->
                         record.state() == ShardInfo.State.CREATING || record.state() == ShardInfo.State.ACTIVE)
                 .map(ShardRecord::descriptor)
                 .filter(shard -> shard.chunkGroupId().equals(chunkGroup));
     }
 
-    private T decode(JsonNode json) {
-        return AdminJson.read(json, type);
-    }
-
     Optional<T> get(String name) {
-        return metadata().get(prefix + name).map(this::decode);
+        return metadata().get(prefix + name, type);
     }
 
     /** Reads all notes linearizably. */
@@ -69,19 +62,19 @@ final class MetadataNotes<T extends Record> {
     }
 
     private List<T> list(MetadataShard metadata) {
-        return metadata.list(prefix).values().stream().map(this::decode).toList();
+        return metadata.list(prefix, type);
     }
 
     /** Writes or deletes a note, and returns whether that changed anything. */
     synchronized boolean set(String name, Optional<T> wanted) {
         MetadataShard metadata = metadata();
-        Optional<ObjectNode> stored = metadata.get(prefix + name);
-        boolean changes = !stored.map(this::decode).equals(wanted);
+        Document<T> stored = metadata.document(prefix + name, type);
+        boolean changes = !stored.value().equals(wanted);
         Optional<NoteKind<?>> kind = NoteKind.of(prefix);
         if (changes && wanted.isEmpty() && kind.isPresent()) {
-            NoteBoard.settle(metadata, kind.get(), prefix + name, stored.orElseThrow());
+            NoteBoard.settle(metadata, kind.get(), stored);
         } else if (changes) {
-            metadata.replace(prefix + name, stored, wanted.map(AdminJson::write));
+            metadata.replace(stored.toOrDeleted(wanted));
         }
         return changes;
     }
@@ -89,11 +82,11 @@ final class MetadataNotes<T extends Record> {
     /** Changes a note if it is the expected one, and returns the note that is stored afterwards. */
     synchronized Optional<T> swap(String name, Optional<T> expected, Optional<T> next) {
         MetadataShard metadata = metadata();
-        Optional<ObjectNode> stored = metadata.get(prefix + name);
-        if (!stored.map(this::decode).equals(expected)) {
-            return stored.map(this::decode);
+        Document<T> stored = metadata.document(prefix + name, type);
+        if (!stored.value().equals(expected)) {
+            return stored.value();
         }
-        metadata.replace(prefix + name, stored, next.map(AdminJson::write));
+        metadata.replace(stored.toOrDeleted(next));
         return next;
     }
 

@@ -1,12 +1,11 @@
 package io.quorate.statemachine.node.ops;
 
-import io.quorate.statemachine.cluster.metadata.AdminJson;
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -30,6 +29,10 @@ public record NoteBoard(long generation, List<Note> open, List<Settlement> settl
 
     /** A document of the metadata. It stays text, so that a copy keeps the fields of a later release. */
     public record Note(String key, String json) {
+        static Note of(Document<?> document) {
+            return new Note(document.key(), document.stored().orElseThrow().utf8());
+        }
+
         UUID digest() {
             return UUID.nameUUIDFromBytes((key + " " + json).getBytes(StandardCharsets.UTF_8));
         }
@@ -68,29 +71,25 @@ public record NoteBoard(long generation, List<Note> open, List<Settlement> settl
     private static NoteBoard read(MetadataShard metadata) {
         List<Note> open = new ArrayList<>();
         for (NoteKind<?> kind : NoteKind.ALL) {
-            (kind == NoteKind.RESTORE ? RestoreMarks.open(metadata) : metadata.list(kind.prefix()))
-                    .forEach((key, json) -> open.add(new Note(key, json.toString())));
+            (kind == NoteKind.RESTORE ? RestoreMarks.open(metadata) : metadata.documents(kind.prefix(), ObjectNode.class))
+                    .forEach(document -> open.add(Note.of(document)));
         }
         return new NoteBoard(
                 metadata.generation().value(),
                 open.subList(0, Math.min(open.size(), MAX_NOTES)),
-                metadata.list(SETTLED).values().stream()
-                        .flatMap(json -> AdminJson.read(json, Settlements.class).latest().stream())
+                metadata.list(SETTLED, Settlements.class).stream()
+                        .flatMap(settled -> settled.latest().stream())
                         .toList(),
                 System.currentTimeMillis());
     }
 
     /** Deletes a note and remembers that, in one transaction. */
-    static void settle(MetadataShard metadata, NoteKind<?> kind, String key, ObjectNode note) {
-        String listKey = SETTLED + kind.prefix();
-        Optional<ObjectNode> stored = metadata.get(listKey);
-        List<Settlement> all = new ArrayList<>();
-        stored.ifPresent(
-                json -> all.addAll(AdminJson.read(json, Settlements.class).latest()));
-        all.add(Settlement.of(new Note(key, note.toString()), System.currentTimeMillis()));
+    static void settle(MetadataShard metadata, NoteKind<?> kind, Document<?> note) {
+        Document<Settlements> stored = metadata.document(SETTLED + kind.prefix(), Settlements.class);
+        List<Settlement> all =
+                new ArrayList<>(stored.value().map(Settlements::latest).orElse(List.of()));
+        all.add(Settlement.of(Note.of(note), System.currentTimeMillis()));
         Settlements latest = new Settlements(all.subList(Math.max(0, all.size() - MAX_SETTLED_OF_A_KIND), all.size()));
-        metadata.replaceAll(List.of(
-                new MetadataShard.Change(key, Optional.of(note), Optional.empty()),
-                new MetadataShard.Change(listKey, stored, Optional.of(AdminJson.write(latest)))));
+        metadata.replaceAll(List.of(note.deleted(), stored.to(latest)));
     }
 }

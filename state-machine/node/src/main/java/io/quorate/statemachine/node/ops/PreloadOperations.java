@@ -3,6 +3,7 @@ package io.quorate.statemachine.node.ops;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import tools.jackson.databind.node.ObjectNode;
 
 /** The steps of a {@link io.quorate.statemachine.node.ShardRestore} on nodes. Each takes a descriptor, and may be repeated. Blocking. */
 public final class PreloadOperations {
@@ -110,17 +110,16 @@ public final class PreloadOperations {
 
     /** On the metadata's leader, with the fingerprint that all members answered: the shard is founded on that state, and never on another. */
     public static Empty choose(MetadataShard metadata, ShardDescriptor descriptor, String fingerprint) {
-        Optional<ObjectNode> before =
-                metadata.get(ShardRecord.key(descriptor.shard().value()));
-        ShardRecord record = before.map(ShardRecord::read)
+        Document<ShardRecord> before =
+                metadata.document(ShardRecord.key(descriptor.shard().value()), ShardRecord.class);
+        ShardRecord record = before.value()
                 .filter(found -> found.descriptor().groupId().equals(descriptor.groupId()))
                 .filter(found -> found.awaitsState() || found.firstState().equals(Optional.of(fingerprint)))
                 .orElseThrow(() -> new AdminException(
                         "REFUSED",
                         "shard " + descriptor.shard() + " was removed meanwhile, or another restore has made it"));
         if (record.awaitsState()) {
-            metadata.replace(
-                    record.key(), before, Optional.of(record.on(fingerprint).write()));
+            metadata.replace(before.to(record.on(fingerprint)));
         }
         return EMPTY;
     }

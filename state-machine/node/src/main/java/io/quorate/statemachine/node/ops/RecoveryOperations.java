@@ -2,7 +2,6 @@ package io.quorate.statemachine.node.ops;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
-import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.authority.ClusterFacts;
 import io.quorate.statemachine.client.json.Json;
 import io.quorate.statemachine.cluster.metadata.AdminJson;
@@ -36,11 +35,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Serves the {@link RecoveryProtocol}. Every node does, because the need for it cannot be foreseen. */
 public final class RecoveryOperations implements NodeModule {
@@ -139,8 +136,8 @@ public final class RecoveryOperations implements NodeModule {
                 ? replicas.preview(
                         MetadataShard.ID,
                         state -> new NodeInventory.Records(
-                                documents(state, NodeRecord.PREFIX, NodeRecord::read),
-                                documents(state, ShardRecord.PREFIX, ShardRecord::read)))
+                                MetadataShard.listIn(state, NodeRecord.PREFIX, NodeRecord.class),
+                                MetadataShard.listIn(state, ShardRecord.PREFIX, ShardRecord.class)))
                 : NodeInventory.Records.NONE;
         return new NodeInventory(
                 all,
@@ -174,10 +171,6 @@ public final class RecoveryOperations implements NodeModule {
                 host.authority().facts(),
                 skips,
                 Duration.ofNanos(Math.max(0, settledAtNanos - System.nanoTime())));
-    }
-
-    private static <T> List<T> documents(StateView state, String prefix, Function<ObjectNode, T> reader) {
-        return MetadataShard.listIn(state, prefix).stream().map(reader).toList();
     }
 
     /** Callers visit the survivors in one order, so of two conflicting recoveries at most one is accepted everywhere. */

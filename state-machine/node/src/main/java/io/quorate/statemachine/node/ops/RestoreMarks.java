@@ -1,6 +1,6 @@
 package io.quorate.statemachine.node.ops;
 
-import io.quorate.statemachine.cluster.metadata.AdminJson;
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -15,11 +15,9 @@ import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Keeps the progress of restores in the metadata, on its leader, and reports those that are unfinished. Thread-safe and blocking. */
 final class RestoreMarks {
@@ -41,19 +39,18 @@ final class RestoreMarks {
     private static List<UnfinishedRestore> unfinished(MetadataShard metadata) {
         return UnfinishedRestore.among(
                 list(metadata).marks(),
-                metadata.list(ShardRecord.PREFIX).values().stream()
-                        .map(ShardRecord::read)
+                metadata.list(ShardRecord.PREFIX, ShardRecord.class).stream()
                         .collect(Collectors.toMap(record -> record.descriptor().shard(), record -> record)));
     }
 
-    /** Returns the marks that unfinished restores need, by key. A repeated restore must also recognize the shards that it has finished. */
-    static Map<String, ObjectNode> open(MetadataShard metadata) {
-        Map<String, ObjectNode> stored = metadata.list(PREFIX);
+    /** Returns the marks that unfinished restores need. A repeated restore must also recognize the shards that it has finished. */
+    static List<Document<BackupOps.Mark>> open(MetadataShard metadata) {
+        List<Document<BackupOps.Mark>> stored = metadata.documents(PREFIX, BackupOps.Mark.class);
         List<UnfinishedRestore> restores = stored.isEmpty() ? List.of() : unfinished(metadata);
-        stored.values()
-                .removeIf(json -> restores.stream()
-                        .noneMatch(restore -> restore.needs(AdminJson.read(json, BackupOps.Mark.class))));
-        return stored;
+        return stored.stream()
+                .filter(mark -> restores.stream()
+                        .anyMatch(restore -> restore.needs(mark.value().orElseThrow())))
+                .toList();
     }
 
     /**
@@ -105,18 +102,16 @@ final class RestoreMarks {
         List<ShardId> kept = new ArrayList<>();
         List<MetadataShard.Change> changes = new ArrayList<>();
         for (BackupOps.Mark mark : marks) {
-            Optional<ObjectNode> document =
-                    metadata.get(ShardRecord.key(mark.shard().value()));
+            Document<ShardRecord> document = shardOf(metadata, mark);
             recordOf(document, mark).ifPresent(record -> {
                 (record.awaitsState() ? removed : kept).add(mark.shard());
                 if (record.awaitsState()) {
-                    changes.add(new MetadataShard.Change(record.key(), document, removing(record)));
+                    changes.add(document.to(removing(record)));
                 } else {
                     changes.addAll(RestoreOmissions.ofAbort(metadata, mark, record));
                 }
             });
-            String key = PREFIX + mark.shard();
-            changes.add(new MetadataShard.Change(key, metadata.get(key), Optional.empty()));
+            changes.add(metadata.document(PREFIX + mark.shard()).deleted());
         }
         if (!changes.isEmpty()) {
             metadata.replaceAll(changes);
@@ -124,59 +119,56 @@ final class RestoreMarks {
         return new BackupOps.Abandoned(removed, kept);
     }
 
-    private static Optional<ObjectNode> removing(ShardRecord record) {
-        return Optional.of(record.with(ShardRecord.State.REMOVING, Set.of()).write());
+    private static Document<ShardRecord> shardOf(MetadataShard metadata, BackupOps.Mark mark) {
+        return metadata.document(ShardRecord.key(mark.shard().value()), ShardRecord.class);
+    }
+
+    private static ShardRecord removing(ShardRecord record) {
+        return record.with(ShardRecord.State.REMOVING, Set.of());
     }
 
     static BackupOps.Marks list(MetadataShard metadata) {
-        return new BackupOps.Marks(metadata.list(PREFIX).values().stream()
-                .map(json -> AdminJson.read(json, BackupOps.Mark.class))
-                .toList());
+        return new BackupOps.Marks(metadata.list(PREFIX, BackupOps.Mark.class));
     }
 
     static AdminOperation.Empty advance(MetadataShard metadata, BackupOps.Mark mark) {
-        String key = PREFIX + mark.shard();
-        Optional<ObjectNode> before = metadata.get(key);
-        Optional<BackupOps.Mark> stored = before.map(json -> AdminJson.read(json, BackupOps.Mark.class));
+        Document<BackupOps.Mark> before = metadata.document(PREFIX + mark.shard(), BackupOps.Mark.class);
+        Optional<BackupOps.Mark> stored = before.value();
         if (stored.filter(other -> !other.isOfSameRestore(mark) && ownsShard(metadata, other))
                 .isPresent()) {
             throw new AdminException(AdminError.EXISTS, "another restore has created shard " + mark.shard());
         }
         if (stored.filter(mark::isBefore).isEmpty()) {
-            metadata.replace(key, before, Optional.of(AdminJson.write(mark)));
+            metadata.replace(before.to(mark));
         }
         return AdminOperation.EMPTY;
     }
 
     private static boolean ownsShard(MetadataShard metadata, BackupOps.Mark mark) {
         return !mark.shard().equals(MetadataShard.ID)
-                && UnfinishedRestore.owns(
-                        mark,
-                        metadata.get(ShardRecord.key(mark.shard().value())).map(ShardRecord::read));
+                && UnfinishedRestore.owns(mark, shardOf(metadata, mark).value());
     }
 
-    private static Optional<ShardRecord> recordOf(Optional<ObjectNode> document, BackupOps.Mark mark) {
-        return document.map(ShardRecord::read)
+    private static Optional<ShardRecord> recordOf(Document<ShardRecord> document, BackupOps.Mark mark) {
+        return document.value()
                 .filter(record -> record.descriptor().chunkGroupId().equals(mark.group()));
     }
 
     static AdminOperation.Empty discard(MetadataShard metadata, BackupOps.Mark mark) {
-        Optional<ObjectNode> before = metadata.get(ShardRecord.key(mark.shard().value()));
+        Document<ShardRecord> before = shardOf(metadata, mark);
         recordOf(before, mark)
                 .filter(ShardRecord::awaitsState)
-                .ifPresent(record -> metadata.replace(record.key(), before, removing(record)));
-        String key = PREFIX + mark.shard();
-        Optional<ObjectNode> stored = metadata.get(key);
-        stored.map(json -> AdminJson.read(json, BackupOps.Mark.class))
+                .ifPresent(record -> metadata.replace(before.to(removing(record))));
+        Document<BackupOps.Mark> stored = metadata.document(PREFIX + mark.shard(), BackupOps.Mark.class);
+        stored.value()
                 .filter(own -> own.isOfSameRestore(mark)
-                        && UnfinishedRestore.isYetToCreate(own, before.map(ShardRecord::read)))
-                .ifPresent(own -> metadata.replace(key, stored, Optional.empty()));
+                        && UnfinishedRestore.isYetToCreate(own, before.value()))
+                .ifPresent(own -> metadata.replace(stored.deleted()));
         return AdminOperation.EMPTY;
     }
 
     static AdminOperation.Empty put(MetadataShard metadata, BackupOps.Mark mark) {
-        String key = PREFIX + mark.shard();
-        metadata.replace(key, metadata.get(key), Optional.of(AdminJson.write(mark)));
+        metadata.replace(metadata.document(PREFIX + mark.shard()).to(mark));
         return AdminOperation.EMPTY;
     }
 }

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.node.ops;
 
-import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -64,8 +63,8 @@ public final class RestoreOmissions {
                 mark.stage() == BackupOps.Stage.PLANNED && kept.descriptor().standby();
         Omissions note = new Omissions(mark.shard(), mark.group(), true, standby, List.of(), List.of());
         return List.of(
-                new MetadataShard.Change(key, metadata.get(key), Optional.of(AdminJson.write(note))),
-                new MetadataShard.Change(loss, metadata.get(loss), Optional.empty()));
+                metadata.document(key).to(note),
+                metadata.document(loss).deleted());
     }
 
     private static ClusterFinding findingOf(Omissions note) {

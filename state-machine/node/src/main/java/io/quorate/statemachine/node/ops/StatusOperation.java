@@ -239,13 +239,9 @@ final class StatusOperation {
                     .map(local -> new MetadataCopy(
                             local.generation().value(),
                             local.appliedLsn(),
-                            local.list(NodeRecord.PREFIX).values().stream()
-                                    .map(NodeRecord::read)
-                                    .toList(),
-                            local.list(ShardRecord.PREFIX).values().stream()
-                                    .map(ShardRecord::read)
-                                    .toList(),
-                            local.get(FailoverRecord.KEY).map(state -> state.get(FailoverRecord.POLICY)),
+                            local.list(NodeRecord.PREFIX, NodeRecord.class),
+                            local.list(ShardRecord.PREFIX, ShardRecord.class),
+                            local.document(FailoverRecord.KEY).value().map(state -> state.get(FailoverRecord.POLICY)),
                             new MetadataCopy.Routes(RouteOperations.present(local))));
         } catch (AdminException e) {
             log.debug("the status lacks the metadata: {}", e.getMessage());

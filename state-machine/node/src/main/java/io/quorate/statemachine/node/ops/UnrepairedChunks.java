@@ -53,8 +53,7 @@ public final class UnrepairedChunks {
             return node.host()
                     .flatMap(host -> host.find(MetadataShard.ID))
                     .flatMap(metadata -> MetadataShard.local(metadata)
-                            .get(ShardRecord.key(note.shard().value())))
-                    .map(ShardRecord::read)
+                            .get(ShardRecord.key(note.shard().value()), ShardRecord.class))
                     .filter(shard -> shard.state() == ShardInfo.State.ACTIVE
                             && shard.descriptor().chunkGroupId().equals(note.chunkGroup()))
                     .isPresent();

@@ -11,7 +11,6 @@ import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.PeerId;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,25 +61,23 @@ public final class AddressRecords {
         long lsn = metadata.appliedLsn();
         if (lsn != introducedLsn) {
             host.addressExchange()
-                    .ifPresent(exchange ->
-                            introduce(metadata.list(NodeRecord.PREFIX).values(), exchange));
+                    .ifPresent(exchange -> introduce(metadata, exchange));
             introducedLsn = lsn;
         }
         if (revision == checkedRevision && (lsn == checkedLsn || ++polls % POLLS_PER_CHECK != 0)) {
             return;
         }
-        Map<String, ObjectNode> nodes = metadata.list(NodeRecord.PREFIX);
-        host.addressExchange().ifPresent(exchange -> introduce(nodes.values(), exchange));
-        rewrite(metadata, nodes, "peer", book);
+        host.addressExchange().ifPresent(exchange -> introduce(metadata, exchange));
+        rewrite(metadata, NodeRecord.PREFIX, "peer", book);
         for (String prefix : List.of(RosterJson.PREFIX, ShardRecord.PREFIX, SkipRecord.PREFIX)) {
-            rewrite(metadata, metadata.list(prefix), "id", book);
+            rewrite(metadata, prefix, "id", book);
         }
         checkedRevision = revision;
         checkedLsn = lsn;
     }
 
-    private static void introduce(Collection<ObjectNode> documents, AddressExchange exchange) {
-        List<NodeRecord> nodes = documents.stream().map(NodeRecord::read).toList();
+    private static void introduce(MetadataShard metadata, AddressExchange exchange) {
+        List<NodeRecord> nodes = metadata.list(NodeRecord.PREFIX, NodeRecord.class);
         exchange.setRegistered(
                 nodes.stream()
                         .filter(NodeRecord::isRegistered)
@@ -89,9 +86,9 @@ public final class AddressRecords {
     }
 
     /** Edits the JSON itself, so that fields of newer builds are kept. */
-    private static void rewrite(
-            MetadataShard metadata, Map<String, ObjectNode> documents, String idField, AddressBook book) {
-        documents.forEach((key, before) -> {
+    private static void rewrite(MetadataShard metadata, String prefix, String idField, AddressBook book) {
+        metadata.documents(prefix, ObjectNode.class).forEach(document -> {
+            ObjectNode before = document.value().orElseThrow();
             ObjectNode after = before.deepCopy();
             for (JsonNode peer : after.findParents("address")) {
                 if (peer.has(idField)) {
@@ -103,7 +100,7 @@ public final class AddressRecords {
                 }
             }
             if (!after.equals(before)) {
-                metadata.replace(key, Optional.of(before), Optional.of(after));
+                metadata.replace(document.to(after));
             }
         });
     }

@@ -103,8 +103,7 @@ public final class MembershipWatch implements AutoCloseable {
         }
         try {
             nodes = metadata.stream()
-                    .flatMap(shard -> new MetadataShard(shard).list(NodeRecord.PREFIX).values().stream())
-                    .map(NodeRecord::read)
+                    .flatMap(shard -> new MetadataShard(shard).list(NodeRecord.PREFIX, NodeRecord.class).stream())
                     .toList();
             nodesReadAt = applied;
         } catch (AdminException e) {

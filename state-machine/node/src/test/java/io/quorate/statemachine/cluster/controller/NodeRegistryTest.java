@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.client.authority.ClusterFacts;
 import io.quorate.statemachine.client.net.LoopbackPorts;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.Document;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
@@ -104,12 +106,11 @@ class NodeRegistryTest {
     @Test
     void aRemovalThatLookedBeforeANodeBecameAMemberFailsAndTheOtherWayRound() {
         String key = NodeRecord.key(GUEST.node());
-        Optional<ObjectNode> seen = metadata.get(key);
+        Document<NodeRecord> seen = metadata.document(key, NodeRecord.class);
         List<MetadataShard.Change> joining = registry.joining(List.of(guest()));
         metadata.replaceAll(joining);
-        Optional<ObjectNode> removed =
-                seen.map(NodeRecord::read).map(NodeRecord::remove).map(NodeRecord::write);
-        assertRefused("CONFLICT", () -> metadata.replace(key, seen, removed), key);
+        MetadataShard.Change removed = seen.to(seen.value().orElseThrow().remove());
+        assertRefused("CONFLICT", () -> metadata.replace(removed), key);
 
         List<MetadataShard.Change> late = registry.joining(List.of(guest()));
         registry.remove(removal("n2"));
@@ -136,24 +137,23 @@ class NodeRegistryTest {
 
         assertRefused("REFUSED", () -> PreloadOperations.choose(metadata, shard, "two"), "another");
         ShardDescriptor later =
-                DescriptorJson.readDescriptor(DescriptorJson.write(shard).put("generation", 2));
+                AdminJson.read(AdminJson.<ObjectNode>write(shard).put("generation", 2), ShardDescriptor.class);
         assertRefused("REFUSED", () -> PreloadOperations.choose(metadata, later, "one"), "removed");
     }
 
     @Test
     void ofSeveralDocumentsAllAreReplacedOrNone() {
-        Optional<ObjectNode> one = Optional.of(DescriptorJson.object().put("a", 1));
-        Optional<ObjectNode> two = Optional.of(DescriptorJson.object().put("a", 2));
-        metadata.replaceAll(List.of(
-                new MetadataShard.Change("x/1", Optional.empty(), one),
-                new MetadataShard.Change("x/2", Optional.empty(), one)));
-        List<MetadataShard.Change> half = List.of(
-                new MetadataShard.Change("x/1", one, two), new MetadataShard.Change("x/2", Optional.empty(), two));
+        ObjectNode one = DescriptorJson.object().put("a", 1);
+        ObjectNode two = DescriptorJson.object().put("a", 2);
+        metadata.replaceAll(
+                List.of(Document.absent("x/1").to(one), Document.absent("x/2").to(one)));
+        MetadataShard.Change first = metadata.document("x/1").to(two);
+        List<MetadataShard.Change> half = List.of(first, Document.absent("x/2").to(two));
         assertRefused("CONFLICT", () -> metadata.replaceAll(half), "'x/2'");
-        assertThat(metadata.get("x/1")).isEqualTo(one);
-        metadata.replace("x/1", one, two);
-        metadata.replace("x/1", one, two);
-        assertThat(metadata.get("x/1")).as("a repetition succeeds").isEqualTo(two);
+        assertThat(metadata.document("x/1").value()).contains(one);
+        metadata.replace(first);
+        metadata.replace(first);
+        assertThat(metadata.document("x/1").value()).as("a repetition succeeds").contains(two);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.quorate.statemachine.cluster.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.net.LoopbackPorts;
+import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
@@ -59,7 +60,7 @@ class SkipReconcilerTest {
             ObjectNode question =
                     DescriptorJson.object().put("shard", SHARD.value()).put("lsn", 1000);
             JsonNode proposed = client.call(address, "skips.propose", question, PATIENCE);
-            SkipRecord record = SkipRecord.read(proposed);
+            SkipRecord record = AdminJson.read(proposed, SkipRecord.class);
             client.call(
                     address,
                     SkipOps.HOLD,
@@ -74,13 +75,13 @@ class SkipReconcilerTest {
             for (long passed : new long[] {0, QUESTION.toNanos()}) {
                 now[0] = passed;
                 reconciler.reconcile(metadata);
-                assertThat(SkipRecord.read(metadata.get(record.key()).orElseThrow()))
+                assertThat(metadata.get(record.key(), SkipRecord.class).orElseThrow())
                         .isEqualTo(record);
             }
             now[0]++;
             reconciler.reconcile(metadata);
 
-            assertThat(SkipRecord.read(metadata.get(record.key()).orElseThrow()).state())
+            assertThat(metadata.get(record.key(), SkipRecord.class).orElseThrow().state())
                     .isEqualTo(SkipRecord.State.WITHDRAWN);
             Awaitility.await("released")
                     .atMost(PATIENCE)

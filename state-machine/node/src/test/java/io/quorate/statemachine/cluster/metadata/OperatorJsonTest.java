@@ -82,11 +82,11 @@ class OperatorJsonTest {
 
     @Test
     void whatIsWrittenIsRead() {
-        assertThat(DescriptorJson.readDescriptor(DescriptorJson.write(DESCRIPTOR)))
+        assertThat(AdminJson.read(AdminJson.write(DESCRIPTOR), ShardDescriptor.class))
                 .isEqualTo(DESCRIPTOR);
         assertThat(ShardRecord.read(SHARD.write())).isEqualTo(SHARD);
-        assertThat(SkipRecord.read(SKIP.write())).isEqualTo(SKIP);
-        assertThat(NodeRecord.read(NODE.write())).isEqualTo(NODE);
+        assertThat(AdminJson.read(AdminJson.write(SKIP), SkipRecord.class)).isEqualTo(SKIP);
+        assertThat(AdminJson.read(AdminJson.write(NODE), NodeRecord.class)).isEqualTo(NODE);
         assertThat(TailOperations.read(AdminJson.read(slice(), LogOps.Slice.class))
                         .entries())
                 .singleElement()
@@ -95,11 +95,11 @@ class OperatorJsonTest {
 
     @Test
     void aDocumentThatWasCutOrChangedAnywhereIsReadOrInvalid() {
-        assertReadOrInvalid(DescriptorJson.write(DESCRIPTOR), DescriptorJson::readDescriptor);
-        assertReadOrInvalid(DescriptorJson.write(peer("n1")), DescriptorJson::readPeer);
+        assertReadOrInvalid(AdminJson.write(DESCRIPTOR), json -> AdminJson.read(json, ShardDescriptor.class));
+        assertReadOrInvalid(AdminJson.write(peer("n1")), json -> AdminJson.read(json, Peer.class));
         assertReadOrInvalid(SHARD.write(), document -> ShardRecord.read((ObjectNode) document));
-        assertReadOrInvalid(SKIP.write(), SkipRecord::read);
-        assertReadOrInvalid(NODE.write(), NodeRecord::read);
+        assertReadOrInvalid(AdminJson.write(SKIP), json -> AdminJson.read(json, SkipRecord.class));
+        assertReadOrInvalid(AdminJson.write(NODE), json -> AdminJson.read(json, NodeRecord.class));
         assertReadOrInvalid(
                 AdminJson.write(SkipOps.Mark.of(SKIP, NODE.peer())), json -> AdminJson.read(json, SkipOps.Mark.class));
         assertReadOrInvalid(slice(), json -> TailOperations.read(AdminJson.read(json, LogOps.Slice.class)));
