@@ -2,6 +2,7 @@ package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.concurrent.PeriodicWork;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
@@ -21,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Knows which routes each shard is in, for the permissions of limited callers. It knows none until such a caller asks, and from then on reads
@@ -60,7 +60,7 @@ final class RouteMembership implements NodeModule {
                 .thenCompose(any -> refresh())
                 .thenCompose(done -> metadata().getAsync(Bytes.utf8(ShardRecord.key(shard.value()))))
                 .thenApply(found -> found.filter(
-                                entry -> ShardRecord.read((ObjectNode) RouteListenerModule.parse(entry))
+                                entry -> MetadataShard.decode(entry.value(), ShardRecord.class)
                                         .split())
                         .isPresent());
     }

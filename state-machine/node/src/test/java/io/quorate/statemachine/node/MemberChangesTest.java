@@ -149,11 +149,10 @@ class MemberChangesTest {
             case "shard.open" -> DescriptorJson.object().put("opened", SHARD.value());
             case "nodes.register" -> AdminJson.<ObjectNode>write(NodeRecord.of(idOf(node), "127.0.0.1:1"));
             case "shards.members" ->
-                new ShardRecord(
-                                new ShardDescriptor(CLUSTER, SHARD, Generation.FIRST, "kv", peers),
-                                ShardRecord.State.ACTIVE,
-                                Set.of())
-                        .write();
+                AdminJson.write(new ShardRecord(
+                        new ShardDescriptor(CLUSTER, SHARD, Generation.FIRST, "kv", peers),
+                        ShardRecord.State.ACTIVE,
+                        Set.of()));
             default -> answers.getOrDefault(operation, DescriptorJson.object());
         };
     }

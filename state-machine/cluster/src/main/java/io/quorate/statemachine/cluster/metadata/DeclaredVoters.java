@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.metadata;
 
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
@@ -7,8 +8,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * How many voters a Raft or Paxos shard should have while a repair or a replacement has taken one out. It is stored before that step, and
@@ -16,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param count includes a witness; 0 if nothing is declared
  */
-public record DeclaredVoters(int count, List<Vacancy> vacancies) {
+public record DeclaredVoters(int count, @IfSet List<Vacancy> vacancies) {
     public static final DeclaredVoters NONE = new DeclaredVoters(0, List.of());
 
     /** The place of a voter that has left, and the node that is to take it. In a repair, the two nodes are the same. */
@@ -71,25 +70,5 @@ public record DeclaredVoters(int count, List<Vacancy> vacancies) {
     /** Returns what remains declared once the shard has these members. */
     public DeclaredVoters given(Collection<Peer> members) {
         return among(members) >= count ? NONE : this;
-    }
-
-    ObjectNode write() {
-        ObjectNode json = DescriptorJson.object().put("count", count);
-        vacancies.forEach(vacancy -> json.withArray("/vacancies")
-                .addObject()
-                .put("left", vacancy.left().value())
-                .put("successor", vacancy.successor().value())
-                .put("role", vacancy.role().name()));
-        return json;
-    }
-
-    static DeclaredVoters read(JsonNode json) {
-        List<Vacancy> vacancies = new ArrayList<>();
-        json.path("vacancies")
-                .forEach(vacancy -> vacancies.add(new Vacancy(
-                        new NodeId(DescriptorJson.text(vacancy, "left")),
-                        new NodeId(DescriptorJson.text(vacancy, "successor")),
-                        Role.valueOf(DescriptorJson.text(vacancy, "role")))));
-        return new DeclaredVoters(json.path("count").asInt(0), vacancies);
     }
 }

@@ -59,7 +59,7 @@ public final class DescriptorJson {
     }
 
     /** A text that must be there. */
-    public static String text(JsonNode node, String field) {
+    private static String text(JsonNode node, String field) {
         return Optional.ofNullable(node.get(field))
                 .filter(JsonNode::isString)
                 .map(JsonNode::asString)

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.metadata;
 
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -11,7 +12,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A shard in the metadata: what it is, how far its creation or removal has come, and on which nodes.
@@ -32,9 +32,6 @@ public record ShardRecord(
         DeclaredVoters declared)
         implements ShardInfo {
     public static final String AWAITED = "awaited";
-
-    /** The field that has the fingerprint of a state. */
-    public static final String FIRST_STATE = "firstState";
 
     public ShardRecord {
         done = Set.copyOf(done);
@@ -117,34 +114,23 @@ public record ShardRecord(
         return counted.size();
     }
 
-    public ObjectNode write() {
-        ObjectNode node = DescriptorJson.object();
-        node.put("state", state.name());
-        node.putArray("done");
-        new TreeSet<>(done).forEach(name -> node.withArray("/done").add(name.value()));
-        if (split) {
-            node.put("split", true);
+    /** The JSON form. */
+    record Form(
+            State state,
+            Set<NodeId> done,
+            @IfSet boolean split,
+            Optional<String> firstState,
+            Optional<DeclaredVoters> declaredVoters,
+            ShardDescriptor descriptor) {
+        static Form of(ShardRecord it) {
+            Optional<DeclaredVoters> declared = Optional.of(it.declared).filter(voters -> voters.count() > 0);
+            return new Form(it.state, new TreeSet<>(it.done), it.split, it.firstState, declared, it.descriptor);
         }
-        firstState.ifPresent(fingerprint -> node.put(FIRST_STATE, fingerprint));
-        if (declared.count() > 0) {
-            node.set("declaredVoters", declared.write());
-        }
-        node.set("descriptor", AdminJson.write(descriptor));
-        return node;
-    }
 
-    public static ShardRecord read(ObjectNode node) {
-        return DescriptorJson.parse(() -> {
-            Set<NodeId> done = new TreeSet<>();
-            node.path("done").forEach(name -> done.add(new NodeId(name.asString(""))));
-            return new ShardRecord(
-                    AdminJson.read(node.path("descriptor"), ShardDescriptor.class),
-                    State.valueOf(DescriptorJson.text(node, "state")),
-                    done,
-                    node.path("split").asBoolean(false),
-                    Optional.ofNullable(node.path(FIRST_STATE).stringValue(null)),
-                    DeclaredVoters.read(node.path("declaredVoters")));
-        });
+        ShardRecord value() {
+            DeclaredVoters declared = declaredVoters.orElse(DeclaredVoters.NONE);
+            return new ShardRecord(descriptor, state, done, split, firstState, declared);
+        }
     }
 
     /** What is said to whoever waits for its removal. */

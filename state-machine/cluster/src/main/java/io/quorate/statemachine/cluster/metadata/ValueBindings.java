@@ -40,7 +40,6 @@ import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.module.SimpleModule;
-import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.util.NameTransformer;
 
 /** The JSON forms of the value types in admin records. Those that are objects may be {@code @JsonUnwrapped}. */
@@ -71,7 +70,7 @@ final class ValueBindings {
                 DescriptorJson::readConsensus);
         bind(ChunkUse.class, String.class, ChunkUse::toString, ChunkUse::parse);
         bind(NodeRecord.class, NodeRecord.Form.class, NodeRecord.Form::of, NodeRecord.Form::value);
-        bind(ShardRecord.class, ObjectNode.class, ShardRecord::write, ShardRecord::read);
+        bind(ShardRecord.class, ShardRecord.Form.class, ShardRecord.Form::of, ShardRecord.Form::value);
         bind(ReplicaRoster.class, RosterJson.class, RosterJson::of, RosterJson::value);
         bind(Route.class, JsonNode.class, RouteJson::write, RouteJson::read);
         bind(Instant.class, String.class, Instant::toString, Instant::parse);

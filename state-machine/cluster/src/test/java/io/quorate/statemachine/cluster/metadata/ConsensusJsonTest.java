@@ -20,15 +20,17 @@ class ConsensusJsonTest {
             "peers":[{"id":"n1.b830728f4789fdb3","address":"127.0.0.1:7431","role":"VOTER"}]%s}}""";
 
     private static ShardRecord read(String stored) throws IOException {
-        return ShardRecord.read((ObjectNode) Json.MAPPER.readTree(stored));
+        return AdminJson.read(Json.parse(stored), ShardRecord.class);
     }
 
     private static void assertStoredAs(String fields, Consensus consensus) throws IOException {
         String stored = RECORD.formatted(fields);
         ShardRecord record = read(stored);
         assertThat(record.descriptor().consensus()).isEqualTo(consensus);
-        assertThat(record.write()).hasToString(stored);
-        assertThat(record.withMembers(record.descriptor().peers()).write()).hasToString(stored);
+        assertThat(AdminJson.<ObjectNode>write(record)).hasToString(stored);
+        assertThat(AdminJson.<ObjectNode>write(
+                        record.withMembers(record.descriptor().peers())))
+                .hasToString(stored);
     }
 
     @Test

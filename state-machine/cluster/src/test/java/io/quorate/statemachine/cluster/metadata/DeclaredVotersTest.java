@@ -88,10 +88,10 @@ class DeclaredVotersTest {
 
     @Test
     void theStoredFormIsPinnedAndAbsentFromACompleteShard() {
-        assertThat(vacated.write().get("declaredVoters"))
+        assertThat(AdminJson.write(vacated).get("declaredVoters"))
                 .hasToString("{\"count\":3,\"vacancies\":[{\"left\":\"n3\",\"successor\":\"n4\",\"role\":\"VOTER\"}]}");
-        assertThat(ShardRecord.read(vacated.write())).isEqualTo(vacated);
-        assertThat(complete.write().has("declaredVoters")).isFalse();
-        assertThat(ShardRecord.read(complete.write()).declared()).isEqualTo(DeclaredVoters.NONE);
+        assertThat(AdminJson.read(AdminJson.write(vacated), ShardRecord.class)).isEqualTo(vacated);
+        assertThat(AdminJson.write(complete).has("declaredVoters")).isFalse();
+        assertThat(AdminJson.read(AdminJson.write(complete), ShardRecord.class).declared()).isEqualTo(DeclaredVoters.NONE);
     }
 }

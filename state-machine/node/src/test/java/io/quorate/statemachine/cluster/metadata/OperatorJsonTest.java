@@ -84,7 +84,7 @@ class OperatorJsonTest {
     void whatIsWrittenIsRead() {
         assertThat(AdminJson.read(AdminJson.write(DESCRIPTOR), ShardDescriptor.class))
                 .isEqualTo(DESCRIPTOR);
-        assertThat(ShardRecord.read(SHARD.write())).isEqualTo(SHARD);
+        assertThat(AdminJson.read(AdminJson.write(SHARD), ShardRecord.class)).isEqualTo(SHARD);
         assertThat(AdminJson.read(AdminJson.write(SKIP), SkipRecord.class)).isEqualTo(SKIP);
         assertThat(AdminJson.read(AdminJson.write(NODE), NodeRecord.class)).isEqualTo(NODE);
         assertThat(TailOperations.read(AdminJson.read(slice(), LogOps.Slice.class))
@@ -97,7 +97,7 @@ class OperatorJsonTest {
     void aDocumentThatWasCutOrChangedAnywhereIsReadOrInvalid() {
         assertReadOrInvalid(AdminJson.write(DESCRIPTOR), json -> AdminJson.read(json, ShardDescriptor.class));
         assertReadOrInvalid(AdminJson.write(peer("n1")), json -> AdminJson.read(json, Peer.class));
-        assertReadOrInvalid(SHARD.write(), document -> ShardRecord.read((ObjectNode) document));
+        assertReadOrInvalid(AdminJson.write(SHARD), json -> AdminJson.read(json, ShardRecord.class));
         assertReadOrInvalid(AdminJson.write(SKIP), json -> AdminJson.read(json, SkipRecord.class));
         assertReadOrInvalid(AdminJson.write(NODE), json -> AdminJson.read(json, NodeRecord.class));
         assertReadOrInvalid(
