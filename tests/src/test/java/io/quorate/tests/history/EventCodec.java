@@ -1,6 +1,5 @@
 package io.quorate.tests.history;
 
-import io.quorate.statemachine.client.json.Json;
 import io.quorate.tests.history.RegisterAction.CompareAndSet;
 import io.quorate.tests.history.RegisterAction.Read;
 import io.quorate.tests.history.RegisterAction.Write;
@@ -22,7 +21,7 @@ final class EventCodec {
     static final int MAX_LINE_BYTES = 1 << 20;
 
     // Non-ASCII is escaped, so that any Java string, lone surrogates included, comes back as it was.
-    private static final JsonFactory JSON = Json.factory()
+    private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
             .build();

@@ -34,7 +34,8 @@ public final class Json {
     public static JsonFactoryBuilder factory() {
         return JsonFactory.builder()
                 .configureForJackson2()
-                // A table of field names would keep those of every request.
+                // A table of field names would keep those of every request. Without it, parse text: bytes that are
+                // not UTF-8 would be replaced, and not refused.
                 .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
                 .streamReadConstraints(readLimits().build())
                 .streamWriteConstraints(StreamWriteConstraints.builder()
