@@ -41,7 +41,8 @@ class NodeStatusTest {
         reply.setAll((ObjectNode) Json.MAPPER.readTree("""
                 {"dismissed": "a", "problem": "b", "unopened": {"s": "c"}, "others": ["h:1"], "metadataGeneration": 2,
                  "lowestGenerations": {"meta": 2}, "stale": ["d"], "lapses": [{"shard": "s", "kind": "archive", "text": "e"}],
-                 "accessProblem": "f", "metadata": {"generation": 1, "lsn": 2, "nodes": [], "shards": [], "policy": {"enabled": true}},
+                 "accessProblem": "f", "metadata": {"generation": 1, "lsn": 2, "nodes": [], "shards": [], "policy": {"enabled": true},
+                   "routes": {"byName": {}}},
                  "setAside": [{"id": "s-0000000a", "node": "n1", "lastLsn": 1, "reason": "g", "unread": "",
                    "shard": {"name": "s", "generation": 1, "engine": "raft", "application": "kv"}}]}"""));
         reply.withObject("/shards/1").setAll((ObjectNode) Json.MAPPER.readTree("""
