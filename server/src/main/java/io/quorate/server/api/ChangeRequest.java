@@ -82,7 +82,8 @@ record ChangeRequest(HttpCall call, Bytes prefix, long limit, List<ChangePositio
         Runnable check = () -> {
             shards.forEach(shard -> call.reauthorize(routed.role(), shard));
             // No shard would tell a watcher of a range that is added to the route.
-            Optional<Route> now = routed.cluster().routes().peek(routed.name());
+            Optional<Route> now =
+                    routed.cluster().routes().peek(routed.name().value()).route();
             if (now.isEmpty()
                     || now.get() != checked.getAndSet(now.get())
                             && !RouteScan.agree(routed.route(), now.get(), KvQuery.prefix(prefix))) {

@@ -17,20 +17,17 @@ import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
-import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
-import io.quorate.statemachine.route.RouteJson;
+import io.quorate.statemachine.route.KnownRoute;
+import io.quorate.statemachine.route.RouteCache;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
-import io.quorate.topology.route.Route;
 import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.resource.TaskThreads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +59,7 @@ final class ClusterGateway implements AutoCloseable {
     private final ModuleContext node;
     private final TopologySurvey survey;
     private final ChangeFeeds changes;
-    private final RouteTable routes = new RouteTable(this::readRoute, System::nanoTime);
+    private final RouteCache routes;
     private final RemoteShards remote = new RemoteShards(this::lookUp, System::nanoTime);
     private final CallForms forms = new CallForms();
     private final ExecutorService lookups;
@@ -79,6 +76,7 @@ final class ClusterGateway implements AutoCloseable {
 
     ClusterGateway(ModuleContext node) {
         this.node = node;
+        this.routes = node.offered(RouteCache.class).orElseThrow();
         this.survey = new TopologySurvey(node);
         this.changes = new ChangeFeeds(() -> openAdmin(KEY_TIMEOUT), node.threads());
         this.lookups = node.threads().pool("http-lookup", MAX_LOOKUPS, 0, Stop.INTERRUPT);
@@ -199,36 +197,37 @@ final class ClusterGateway implements AutoCloseable {
         return forms;
     }
 
-    RouteTable routes() {
+    RouteCache routes() {
         return routes;
     }
 
     /** Returns the route of a name, or nothing if a shard has that name. It fails with status 404 if neither has. */
-    CompletableFuture<Optional<Route>> route(ShardId name) {
+    CompletableFuture<Optional<KnownRoute>> route(ShardId name) {
         if (node.shards().find(name).isPresent()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return routes.recent(name)
-                .thenCompose(known -> known.isPresent()
-                        ? CompletableFuture.completedFuture(known)
+        return routes.recent(name.value())
+                .thenCompose(known -> known.route().isPresent()
+                        ? CompletableFuture.completedFuture(Optional.of(known))
                         : remote.find(name)
-                                .thenApply(shard -> Optional.<Route>empty())
+                                .thenApply(shard -> Optional.<KnownRoute>empty())
                                 .exceptionallyCompose(failure -> routeInstead(name, failure)));
     }
 
-    private CompletableFuture<Optional<Route>> routeInstead(ShardId name, Throwable failure) {
-        return Completions.cause(failure) instanceof HttpProblem unknown && unknown.status() == 404
-                ? routes.fresh(name).thenApply(found -> Optional.of(found.orElseThrow(() -> unknown)))
-                : CompletableFuture.failedFuture(failure);
-    }
-
-    private CompletableFuture<Optional<Route>> readRoute(ShardId name) {
-        return target(ShardId.METADATA, this::runLookup)
-                .thenCompose(metadata -> KvClient.of(metadata.client())
-                        .withConsistency(ReadConsistency.LINEARIZABLE)
-                        .getAsync(Bytes.utf8(RouteJson.PREFIX + name.value())))
-                .thenApply(found -> found.flatMap(
-                        entry -> RouteJson.find(ApiJson.decode(entry.value(), JsonNode.class, ApiJson.DATA_MAPPER))));
+    private CompletableFuture<Optional<KnownRoute>> routeInstead(ShardId name, Throwable failure) {
+        if (!(Completions.cause(failure) instanceof HttpProblem unknown && unknown.status() == 404)) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        return routes.fresh().thenApply(reading -> {
+            reading.failure().ifPresent(unread -> {
+                throw ApiErrors.translate(unread);
+            });
+            KnownRoute found = reading.get(name.value());
+            if (found.route().isEmpty()) {
+                throw unknown;
+            }
+            return Optional.of(found);
+        });
     }
 
     private void runLookup(Runnable task) {

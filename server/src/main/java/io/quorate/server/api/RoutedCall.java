@@ -5,9 +5,11 @@ import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
 import io.quorate.server.http.HttpRoute;
 import io.quorate.statemachine.access.AccessRole;
-import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.kv.KvQuery;
+import io.quorate.statemachine.route.KnownRoute;
+import io.quorate.statemachine.route.RouteReading;
 import io.quorate.statemachine.route.RouteRetry;
+import io.quorate.statemachine.route.RoutedRequest;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.log.Bytes;
@@ -16,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -27,18 +28,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A request that names a route, with the version of that route by which it is tried. It is sent again only after a refusal that had no
- * effect, so a write is never doubled.
+ * A request that names a route, with the version of that route by which it is tried.
  *
  * @param role what the caller needs on each shard that the request reaches
  */
-record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardId name, Route route) {
+record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardId name, KnownRoute known) {
     static final String UNROUTED_KEY = "UNROUTED_KEY";
     static final String CROSS_SHARD = "CROSS_SHARD";
     static final String ROUTE_CHANGED = "SHARD_REPLACED";
 
     private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long RETRY_MILLIS = 100;
 
     /** The codes that {@link RouteRetry} judges. The node's own findings about a route count as a shard's refusal of the keys. */
     private static final Map<String, RejectReason> REASONS = Stream.concat(
@@ -50,8 +49,12 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
     /** Answers a request by one version of its route. It must not block. */
     interface Attempt extends Function<RoutedCall, CompletableFuture<HttpReply>> {}
 
+    Route route() {
+        return known.route().orElseThrow();
+    }
+
     ShardId shardOf(Bytes key) {
-        return route.shardOf(key.toArray())
+        return route().shardOf(key.toArray())
                 .orElseThrow(() -> new HttpProblem(
                         409,
                         UNROUTED_KEY,
@@ -69,7 +72,7 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
 
     CompletableFuture<ShardTarget> reach(ShardId shard) {
         authorize(shard);
-        return cluster.target(shard, call).thenApply(target -> target.through(route));
+        return cluster.target(shard, call).thenApply(target -> target.through(route()));
     }
 
     /**
@@ -109,10 +112,10 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
             KvQuery.Range range,
             boolean eventual,
             BiFunction<ShardTarget, KvQuery.Range, CompletableFuture<RouteScan.Page<T>>> reader) {
-        RouteScan.shardsOf(route, range).keySet().forEach(this::authorize);
+        RouteScan.shardsOf(route(), range).keySet().forEach(this::authorize);
         return confirmed(range, eventual)
                 .thenCompose(current -> scan.page(
-                        route,
+                        route(),
                         range,
                         (id, part) -> reach(id)
                                 .thenCompose(shard -> reader.apply(shard, part))
@@ -121,10 +124,10 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
 
     /** Returns the shards on which the caller has its role, for a question that any of them can answer. Those on this node come first. */
     List<ShardId> anyShard() {
-        List<ShardId> allowed = new ArrayList<>(route.shards());
+        List<ShardId> allowed = new ArrayList<>(route().shards());
         allowed.removeIf(shard -> !mayReach(shard));
         if (allowed.isEmpty()) {
-            authorize(route.shards().get(0));
+            authorize(route().shards().get(0));
         }
         Collections.shuffle(allowed, ThreadLocalRandom.current());
         Map<Boolean, List<ShardId>> hosted = allowed.stream().collect(Collectors.partitioningBy(cluster::hosts));
@@ -137,9 +140,9 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
      * owner among them.
      */
     <T> CompletableFuture<List<T>> readAll(Function<ShardTarget, CompletableFuture<T>> reader) {
-        route.shards().forEach(this::authorize);
+        route().shards().forEach(this::authorize);
         return confirmed(KvQuery.prefix(Bytes.EMPTY), false).thenCompose(current -> {
-            List<CompletableFuture<T>> answers = route.shards().stream()
+            List<CompletableFuture<T>> answers = route().shards().stream()
                     .map(shard -> reach(shard).thenCompose(reader))
                     .toList();
             return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
@@ -150,10 +153,14 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
 
     /** No shard would refuse a read that misses a range which was added to the route, so a route with gaps is read again. */
     private CompletableFuture<Route> confirmed(KvQuery.Range range, boolean eventual) {
+        Route route = route();
         if (eventual || RouteScan.gaps(route, range).isEmpty()) {
             return CompletableFuture.completedFuture(route);
         }
-        return newest(cluster.routes().fresh(name)).thenApply(current -> {
+        CompletableFuture<Route> newest = cluster.routes()
+                .fresh()
+                .thenApplyAsync(reading -> existing(requireRead(reading)), call.executor());
+        return newest.thenApply(current -> {
             if (current != route && !RouteScan.agree(route, current, range)) {
                 throw new HttpProblem(503, ROUTE_CHANGED, "route " + name + " has changed; repeat the request");
             }
@@ -163,18 +170,60 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
 
     /** Tries the request, and waits for the end of a split that refuses it. */
     CompletableFuture<HttpReply> run(Attempt attempt) {
-        return run(attempt, System.nanoTime() + HAND_OVER_NANOS);
+        return new Request(attempt).send(known);
     }
 
-    private CompletableFuture<HttpReply> run(Attempt attempt, long deadlineNanos) {
-        return CompletableFuture.completedFuture(this).thenCompose(attempt).exceptionallyCompose(failure -> {
+    /** Translates between the problems of the API and the decisions of the retry loop. */
+    private final class Request extends RoutedRequest<HttpReply> {
+        private final Attempt attempt;
+
+        Request(Attempt attempt) {
+            super(cluster.routes(), name.value(), System.nanoTime() + HAND_OVER_NANOS);
+            this.attempt = attempt;
+        }
+
+        @Override
+        protected CompletableFuture<HttpReply> attempt(KnownRoute version) {
+            existing(version);
+            return CompletableFuture.completedFuture(
+                            version == known ? RoutedCall.this : new RoutedCall(cluster, call, role, name, version))
+                    .thenCompose(attempt);
+        }
+
+        @Override
+        protected RouteRetry judge(KnownRoute version, HttpReply reply, Throwable failure) {
+            if (failure == null) {
+                return RouteRetry.NONE;
+            }
             RuntimeException cause = ApiErrors.translate(failure);
             RouteRetry retry = retryAfter(cause, false);
-            if (retry != RouteRetry.NONE && cause instanceof HttpProblem refusal) {
-                return retry(attempt, refusal, retry == RouteRetry.AFTER_HAND_OVER, deadlineNanos);
+            if (retry == RouteRetry.NONE) {
+                throw cause;
             }
-            return CompletableFuture.failedFuture(cause);
-        });
+            return retry;
+        }
+
+        @Override
+        protected boolean repeatsOnSameRoute() {
+            return true;
+        }
+
+        @Override
+        protected CompletableFuture<RouteReading> await(KnownRoute seen, long untilNanos) {
+            return super.await(seen, untilNanos).thenApplyAsync(Function.identity(), call.executor());
+        }
+
+        @Override
+        protected CompletableFuture<HttpReply> giveUp(
+                CompletableFuture<HttpReply> refusal, RouteRetry retry, RouteReading last) {
+            HttpProblem problem = (HttpProblem) ApiErrors.translate(refusal.exceptionNow());
+            if (retry == RouteRetry.AFTER_HAND_OVER) {
+                throw new HttpProblem(
+                        503, problem.code(), "route " + name + " leads to no other shard yet: " + problem.getMessage());
+            }
+            requireRead(last);
+            throw problem;
+        }
     }
 
     private static RouteRetry retryAfter(RuntimeException failure, boolean onlyAsRepeat) {
@@ -185,42 +234,19 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
                 : RouteRetry.NONE;
     }
 
-    /** The same route is tried again too, because a split that is aborted leaves it as it was, and needs no metadata to resume writes. */
-    private CompletableFuture<HttpReply> retry(
-            Attempt attempt, HttpProblem refusal, boolean waits, long deadlineNanos) {
-        if (System.nanoTime() - deadlineNanos >= 0) {
+    private KnownRoute requireRead(RouteReading reading) {
+        reading.failure().ifPresent(failure -> {
             throw new HttpProblem(
-                    503, refusal.code(), "route " + name + " leads to no other shard yet: " + refusal.getMessage());
-        }
-        return new CompletableFuture<Boolean>()
-                .completeOnTimeout(true, waits ? RETRY_MILLIS : 0, TimeUnit.MILLISECONDS)
-                .thenComposeAsync(
-                        paused -> newest(
-                                waits
-                                        ? cluster.routes().freshOrKnown(name)
-                                        : cluster.routes().fresh(name)),
-                        call.executor())
-                .thenCompose(next -> {
-                    if (!waits && next.equals(route)) {
-                        throw refusal;
-                    }
-                    return new RoutedCall(cluster, call, role, name, next).run(attempt, deadlineNanos);
-                });
+                    503,
+                    "METADATA_UNAVAILABLE",
+                    "the answer depends on the newest version of route " + name + ", which cannot be read: "
+                            + failure.getMessage());
+        });
+        return reading.get(name.value());
     }
 
-    private CompletableFuture<Route> newest(CompletableFuture<Optional<Route>> lookup) {
-        return lookup.handleAsync(
-                (found, failure) -> {
-                    if (failure != null) {
-                        throw new HttpProblem(
-                                503,
-                                "METADATA_UNAVAILABLE",
-                                "the answer depends on the newest version of route " + name + ", which cannot be read: "
-                                        + Completions.cause(failure).getMessage());
-                    }
-                    return found.orElseThrow(
-                            () -> new HttpProblem(404, "UNKNOWN_SHARD", "route " + name + " was removed"));
-                },
-                call.executor());
+    private Route existing(KnownRoute version) {
+        return version.route()
+                .orElseThrow(() -> new HttpProblem(404, "UNKNOWN_SHARD", "route " + name + " was removed"));
     }
 }

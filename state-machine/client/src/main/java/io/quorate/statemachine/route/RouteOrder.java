@@ -26,8 +26,8 @@ final class RouteOrder {
     // Guarded by this.
     private final CallsByKey<Call> order = new CallsByKey<>();
     private final TreeSet<Call> waiting = new TreeSet<>(Comparator.comparingLong(call -> call.number));
+    private final WaitingRoom room = new WaitingRoom();
     private long calls;
-    private long waitingBytes;
     private boolean releasing;
 
     /** @param sender runs one task at a time, and may wait for the client's room */
@@ -70,9 +70,7 @@ final class RouteOrder {
             boolean now;
             synchronized (RouteOrder.this) {
                 now = mayGoTo(shard);
-                if (!now
-                        && (waiting.size() >= RouteWatch.MOST_WAITING
-                                || waitingBytes + bytes > RouteWatch.MOST_WAITING_BYTES)) {
+                if (!now && !room.enter(bytes)) {
                     return unsent(
                             RejectReason.QUEUE_FULL, "too many appends wait while their keys move to shard " + shard);
                 }
@@ -80,7 +78,6 @@ final class RouteOrder {
                     target = shard;
                     permit = turn;
                     waiting.add(this);
-                    waitingBytes += bytes;
                 }
             }
             if (now) {
@@ -151,7 +148,7 @@ final class RouteOrder {
 
     private void stopWaiting(Call call) {
         if (waiting.remove(call)) {
-            waitingBytes -= call.bytes;
+            room.leave(call.bytes);
         }
     }
 

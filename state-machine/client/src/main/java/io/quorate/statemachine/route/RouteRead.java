@@ -1,7 +1,6 @@
 package io.quorate.statemachine.route;
 
 import io.quorate.statemachine.client.ClientWorkers;
-import io.quorate.statemachine.route.RouteWatch.Known;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.HashRing;
 import io.quorate.topology.route.Route;
@@ -13,31 +12,37 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /**
  * Reads all shards of one version of a route. A shard that has lost a key refuses linearizable reads, and a half knows its keys before it
  * serves one. So if all shards of a version answer, each key had exactly one owner among them.
- *
- * @param bytes what the request keeps while it waits for another route
- * @param reader reads one shard within the time that is left
+ * After a refusal no answer is kept, because the new route may give further keys to a shard that has answered.
  */
-record RouteRead<T>(
-        Router router, int bytes, long deadlineNanos, BiFunction<ShardId, Duration, CompletableFuture<T>> reader) {
+final class RouteRead<T> extends RouterRequest<Map<ShardId, T>> {
+    private final Router router;
+    private final BiFunction<ShardId, Duration, CompletableFuture<T>> reader;
+
+    /** @param reader reads one shard within the time that is left */
+    RouteRead(
+            Router router, int bytes, long deadlineNanos, BiFunction<ShardId, Duration, CompletableFuture<T>> reader) {
+        super(router, bytes, deadlineNanos);
+        this.router = router;
+        this.reader = reader;
+    }
+
     /** Begins the read. Its future may complete on the event loop. */
     CompletableFuture<Map<ShardId, T>> begin() {
-        Known known = router.watch().known();
-        if (known.route().filter(RouteRead::hasAllKeys).isPresent()) {
-            return readAll(known);
-        }
+        KnownRoute known = router.known();
         // A gap can get a shard without any other shard refusing a request, so only the metadata shows that.
-        return router.watch().another(known.version(), bytes, System.nanoTime()).thenCompose(this::readAll);
+        return known.route().filter(RouteRead::hasAllKeys).isPresent() ? send(known) : sendAfterRead(known);
     }
 
     /** Begins the read, and returns a future whose callbacks may block. */
     CompletableFuture<Map<ShardId, T>> handOut() {
-        return ClientWorkers.admitCallback(router.client(), deadlineNanos)
+        return ClientWorkers.admitCallback(router.client(), deadlineNanos())
                 .map(full -> CompletableFuture.<Map<ShardId, T>>failedFuture(
                         new ReadUnavailableException(full.reason(), full.message())))
                 .orElseGet(() -> ClientWorkers.handOut(router.client(), begin()));
@@ -47,20 +52,28 @@ record RouteRead<T>(
         return !new HashRing(List.of(ShardId.METADATA)).leavesOut(route);
     }
 
-    private CompletableFuture<Map<ShardId, T>> readAll(Known known) {
-        if (known.route().isEmpty()) {
-            return CompletableFuture.failedFuture(router.nowhere(Bytes.EMPTY));
-        }
+    @Override
+    protected CompletableFuture<Map<ShardId, T>> attempt(KnownRoute known) {
+        Route route = known.route().orElseThrow(() -> router.nowhere(Bytes.EMPTY));
         Map<ShardId, CompletableFuture<T>> answers = new LinkedHashMap<>();
-        known.route().get().shards().forEach(shard -> answers.put(shard, read(shard)));
+        route.shards().forEach(shard -> answers.put(shard, read(shard)));
         return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
-                .thenApply(answered -> collect(answers))
-                .exceptionallyCompose(failure -> repeat(known, failure));
+                .thenApply(answered -> collect(answers));
+    }
+
+    /** A shard's refusal of single keys says nothing about a route whose shards are all asked. */
+    @Override
+    protected RouteRetry judge(KnownRoute route, Map<ShardId, T> answers, Throwable failure) {
+        return Optional.ofNullable(failure)
+                .flatMap(RoutedShard::unavailable)
+                .map(refusal -> RouteRetry.after(refusal.reason(), false))
+                .filter(RouteRetry.AFTER_HAND_OVER::equals)
+                .orElse(RouteRetry.NONE);
     }
 
     private CompletableFuture<T> read(ShardId shard) {
         try {
-            return reader.apply(shard, RoutedShard.timeLeft(deadlineNanos));
+            return reader.apply(shard, timeLeft());
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(
                     router.client().isClosed()
@@ -73,19 +86,5 @@ record RouteRead<T>(
         Map<ShardId, T> values = new LinkedHashMap<>();
         answers.forEach((shard, answer) -> values.put(shard, answer.join()));
         return Collections.unmodifiableMap(values);
-    }
-
-    /** No answer is kept, because the new route may give further keys to a shard that has answered. */
-    private CompletableFuture<Map<ShardId, T>> repeat(Known refused, Throwable failure) {
-        if (RoutedShard.unavailable(failure)
-                .map(ReadUnavailableException::reason)
-                .filter(reason -> RouteRetry.after(reason, false) == RouteRetry.AFTER_HAND_OVER)
-                .isEmpty()) {
-            return CompletableFuture.failedFuture(failure);
-        }
-        return router.watch()
-                .another(refused.version(), bytes, deadlineNanos)
-                .thenCompose(now ->
-                        now.version() == refused.version() ? CompletableFuture.failedFuture(failure) : readAll(now));
     }
 }

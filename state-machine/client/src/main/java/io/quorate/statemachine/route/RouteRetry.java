@@ -2,7 +2,7 @@ package io.quorate.statemachine.route;
 
 import io.quorate.wal.log.RejectReason;
 
-/** What follows when a shard refuses a request that a route has sent to it. Java's routers and the HTTP API share this rule. */
+/** What follows when a shard refuses a request that a route has sent to it. {@link RoutedRequest} carries it out. */
 public enum RouteRetry {
     /** The refusal is the answer. */
     NONE,

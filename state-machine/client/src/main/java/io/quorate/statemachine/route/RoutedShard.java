@@ -8,7 +8,6 @@ import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.client.core.AppendOrder;
 import io.quorate.statemachine.host.QueryResult;
-import io.quorate.statemachine.route.RouteWatch.Known;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
@@ -24,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -35,30 +33,8 @@ import java.util.stream.Stream;
  */
 record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> idempotencyKey, boolean blocking)
         implements RoutedHandle {
-    private static final long SHORTEST_NANOS = 1_000_000;
-
-    /**
-     * @param mayBeRepeat true if it may have been applied before a split divided its keys
-     * @param append its place in the order of its keys; empty for a query
-     */
-    private record Request<T>(
-            int bytes,
-            long deadlineNanos,
-            boolean mayBeRepeat,
-            Optional<RouteOrder.Call> append,
-            Send<T> send,
-            Function<T, Optional<RejectReason>> refusal) {
-        interface Send<T> {
-            CompletableFuture<T> to(ShardClient shard, Duration timeout);
-        }
-
-        Duration left() {
-            return timeLeft(deadlineNanos);
-        }
-    }
-
-    static Duration timeLeft(long deadlineNanos) {
-        return Duration.ofNanos(Math.max(SHORTEST_NANOS, deadlineNanos - System.nanoTime()));
+    private interface Send<T> {
+        CompletableFuture<T> to(ShardClient shard, Duration timeout);
     }
 
     @Override
@@ -80,7 +56,7 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
     /** @throws ReadUnavailableException unless one shard holds all keys */
     @Override
     public ShardId id() {
-        List<ShardId> owners = owners(router.watch().known());
+        List<ShardId> owners = owners(router.known());
         if (owners.size() > 1) {
             throw router.divided(owners);
         }
@@ -88,7 +64,7 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
     }
 
     /** @throws ReadUnavailableException if a key has no shard */
-    private List<ShardId> owners(Known route) {
+    private List<ShardId> owners(KnownRoute route) {
         List<ShardId> owners = new ArrayList<>(1);
         for (Bytes key : keys) {
             ShardId owner = route.shardOf(key).orElseThrow(() -> router.nowhere(key));
@@ -114,19 +90,12 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
         return handOut(route(command, timeout, (shard, left) -> shard.append(command, concern, left)));
     }
 
-    private CompletableFuture<AppendOutcome> route(Bytes command, Duration timeout, Request.Send<AppendOutcome> send) {
+    private CompletableFuture<AppendOutcome> route(Bytes command, Duration timeout, Send<AppendOutcome> send) {
         long deadlineNanos = ClientWorkers.deadlineAfter(timeout);
         RouteOrder.Call call = router.order().add(order(), command.length(), deadlineNanos);
-        return begin(new Request<>(
-                        command.length(),
-                        deadlineNanos,
-                        idempotencyKey.isPresent(),
-                        Optional.of(call),
-                        (shard, left) ->
-                                send.to(idempotencyKey.map(shard::idempotent).orElse(shard), left),
-                        outcome -> outcome instanceof Rejected rejected
-                                ? Optional.of(rejected.reason())
-                                : Optional.empty()))
+        Send<AppendOutcome> keyed = (shard, left) ->
+                send.to(idempotencyKey.map(shard::idempotent).orElse(shard), left);
+        return begin(new Request<>(this, command.length(), deadlineNanos, Optional.of(call), keyed))
                 .exceptionally(failure -> {
                     ReadUnavailableException nowhere = unavailable(failure)
                             .orElseThrow(
@@ -159,24 +128,17 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
     @Override
     public CompletableFuture<QueryResult> query(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
-        return handOut(begin(new Request<>(
-                query.length(),
-                System.nanoTime() + timeout.toNanos(),
-                false,
-                Optional.empty(),
-                (shard, left) -> shard.query(query, consistency, preference, left),
-                answer -> Optional.empty())));
+        return ask(query, timeout, (shard, left) -> shard.query(query, consistency, preference, left));
     }
 
     @Override
     public CompletableFuture<QueryResult> query(Bytes query, ReadPreference preference, Duration timeout) {
-        return handOut(begin(new Request<>(
-                query.length(),
-                System.nanoTime() + timeout.toNanos(),
-                false,
-                Optional.empty(),
-                (shard, left) -> shard.query(query, preference, left),
-                answer -> Optional.empty())));
+        return ask(query, timeout, (shard, left) -> shard.query(query, preference, left));
+    }
+
+    private CompletableFuture<QueryResult> ask(Bytes query, Duration timeout, Send<QueryResult> send) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        return handOut(begin(new Request<>(this, query.length(), deadlineNanos, Optional.empty(), send)));
     }
 
     @Override
@@ -205,7 +167,7 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
         return new RoutedShard(router, keys, idempotencyKey, true);
     }
 
-    /** Keeps the application's callbacks off the event loop and the threads of the route's watch. */
+    /** Keeps the application's callbacks off the event loop and the threads of the router. */
     private <T> CompletableFuture<T> handOut(CompletableFuture<T> answer) {
         return blocking ? answer : ClientWorkers.handOut(router.client(), answer);
     }
@@ -217,63 +179,67 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
             return CompletableFuture.failedFuture(
                     new ReadUnavailableException(full.get().reason(), full.get().message()));
         }
-        Known route = router.watch().known();
+        KnownRoute route = router.known();
         Optional<ShardId> first = route.shardOf(keys.get(0));
         if (first.isPresent() && keys.stream().skip(1).map(route::shardOf).allMatch(first::equals)) {
-            return send(request, route);
+            return request.send(route);
         }
-        // it may have one by now: after one look
-        return router.watch()
-                .another(route.version(), request.bytes(), System.nanoTime())
-                .thenCompose(now -> send(request, now));
+        return request.sendAfterRead(route); // it may have one by now
     }
 
-    private <T> CompletableFuture<T> send(Request<T> request, Known route) {
-        List<ShardId> owners;
-        try {
-            owners = owners(route);
-        } catch (ReadUnavailableException nowhere) {
-            return CompletableFuture.failedFuture(nowhere);
-        }
-        boolean divided = owners.size() > 1;
-        if (divided && !request.mayBeRepeat()) {
-            return CompletableFuture.failedFuture(router.divided(owners));
-        }
-        ShardId owner = owners.get(0);
-        CompletableFuture<T> answer = request.append().isPresent()
-                ? request.append().get().send(owner, () -> attempt(request, owner, divided))
-                : attempt(request, owner, divided);
-        return answer.handle((value, failure) -> {
-                    Optional<RejectReason> refusal = failure == null
-                            ? request.refusal().apply(value)
-                            : unavailable(failure).map(ReadUnavailableException::reason);
-                    return switch (refusal.map(reason -> RouteRetry.after(reason, divided))
-                            .orElse(RouteRetry.NONE)) {
-                        case NONE -> answer;
-                        case IF_CHANGED -> sendByAnother(request, route, answer, System.nanoTime());
-                        case AFTER_HAND_OVER -> sendByAnother(request, route, answer, request.deadlineNanos());
-                        case DIVIDED -> CompletableFuture.<T>failedFuture(router.divided(owners));
-                    };
-                })
-                .thenCompose(Function.identity());
-    }
+    private static final class Request<T> extends RouterRequest<T> {
+        private final RoutedShard handle;
+        private final Optional<RouteOrder.Call> append;
+        private final Send<T> send;
 
-    private <T> CompletableFuture<T> attempt(Request<T> request, ShardId owner, boolean divided) {
-        try {
-            ShardClient direct = ClientWorkers.direct(router.client(), owner);
-            ShardClient shard = request.append().isPresent() ? ClientWorkers.inOrder(direct, order()) : direct;
-            return request.send().to(divided ? shard.fenced(LogRecord.ONLY_AS_REPEAT) : shard, request.left());
-        } catch (IllegalStateException closed) {
-            return CompletableFuture.failedFuture(
-                    new ReadUnavailableException(RejectReason.UNAVAILABLE, closed.getMessage()));
+        /** @param append its place in the order of its keys; empty for a query */
+        Request(RoutedShard handle, int bytes, long deadlineNanos, Optional<RouteOrder.Call> append, Send<T> send) {
+            super(handle.router, bytes, deadlineNanos);
+            this.handle = handle;
+            this.append = append;
+            this.send = send;
         }
-    }
 
-    private <T> CompletableFuture<T> sendByAnother(
-            Request<T> request, Known refused, CompletableFuture<T> refusal, long untilNanos) {
-        request.append().ifPresent(RouteOrder.Call::refused);
-        return router.watch()
-                .another(refused.version(), request.bytes(), untilNanos)
-                .thenCompose(now -> now.version() == refused.version() ? refusal : send(request, now));
+        /** An idempotent append may have been applied before a split divided its keys. */
+        @Override
+        protected CompletableFuture<T> attempt(KnownRoute route) {
+            List<ShardId> owners = handle.owners(route);
+            boolean divided = owners.size() > 1;
+            if (divided && (append.isEmpty() || handle.idempotencyKey.isEmpty())) {
+                throw handle.router.divided(owners);
+            }
+            ShardId owner = owners.get(0);
+            return append.isPresent() ? append.get().send(owner, () -> sendTo(owner, divided)) : sendTo(owner, divided);
+        }
+
+        private CompletableFuture<T> sendTo(ShardId owner, boolean divided) {
+            try {
+                ShardClient direct = ClientWorkers.direct(handle.router.client(), owner);
+                ShardClient shard = append.isPresent() ? ClientWorkers.inOrder(direct, handle.order()) : direct;
+                return send.to(divided ? shard.fenced(LogRecord.ONLY_AS_REPEAT) : shard, timeLeft());
+            } catch (IllegalStateException closed) {
+                return CompletableFuture.failedFuture(
+                        new ReadUnavailableException(RejectReason.UNAVAILABLE, closed.getMessage()));
+            }
+        }
+
+        @Override
+        protected RouteRetry judge(KnownRoute route, T value, Throwable failure) {
+            Optional<RejectReason> refusal = failure != null
+                    ? unavailable(failure).map(ReadUnavailableException::reason)
+                    : value instanceof Rejected rejected ? Optional.of(rejected.reason()) : Optional.empty();
+            if (refusal.isEmpty()) {
+                return RouteRetry.NONE;
+            }
+            List<ShardId> owners = handle.owners(route);
+            RouteRetry retry = RouteRetry.after(refusal.get(), owners.size() > 1);
+            if (retry == RouteRetry.DIVIDED) {
+                throw handle.router.divided(owners);
+            }
+            if (retry != RouteRetry.NONE) {
+                append.ifPresent(RouteOrder.Call::refused);
+            }
+            return retry;
+        }
     }
 }

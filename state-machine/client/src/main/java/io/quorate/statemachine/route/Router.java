@@ -5,10 +5,16 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.kv.KvEntry;
+import io.quorate.statemachine.kv.KvQuery;
+import io.quorate.statemachine.kv.KvResult;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Stable;
 import io.quorate.topology.route.Route;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import java.time.Duration;
@@ -18,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
 
 /**
@@ -29,16 +36,41 @@ import java.util.function.Function;
  */
 @Stable
 public final class Router implements ShardSet {
+    private static final Duration READ_PERIOD = Duration.ofSeconds(15);
+    private static final long SHARDS_MAX_AGE_NANOS = 500_000_000;
+
     private final QuorateClient client;
     private final String name;
-    private final RouteWatch watch;
+    private final RouteCache routes;
     private final RouteOrder order;
+    private final WaitingRoom room = new WaitingRoom();
 
-    private Router(QuorateClient client, String name) {
+    /** Requests that have waited continue on a second thread, where they may have to wait for the client's room. */
+    Router(QuorateClient client, String name) {
+        ThreadOwner threads = ClientWorkers.of(client).child();
+        ThreadPoolExecutor resumer = threads.pool("quorate-routed", 1, Stop.FINISH);
+        // Requests that wait when the client is closed still get their answers.
+        resumer.setRejectedExecutionHandler((task, _) -> task.run());
         this.client = client;
-        this.name = Objects.requireNonNull(name, "name");
-        this.watch = new RouteWatch(client, name);
-        this.order = new RouteOrder(watch::resume);
+        this.name = name;
+        this.routes = new RouteCache(() -> reread(client, name), threads, "quorate-route", resumer, System::nanoTime);
+        this.order = new RouteOrder(resumer);
+    }
+
+    private static List<KvEntry> reread(QuorateClient client, String name) {
+        if (client.isClosed()) {
+            throw new ReadUnavailableException(RejectReason.UNAVAILABLE, "the client is closed");
+        }
+        return read(client, name, RouteCache.TIMEOUT);
+    }
+
+    /** A limited caller may read its own route, and nothing else of the metadata. */
+    private static List<KvEntry> read(QuorateClient client, String name, Duration timeout) {
+        Bytes query = KvQuery.get(Bytes.utf8(RouteJson.PREFIX + name)).encode();
+        Bytes answer = client.shard(ShardId.METADATA)
+                .queryAndWait(query, ReadConsistency.LINEARIZABLE, ReadPreference.PRIMARY, timeout)
+                .value();
+        return ((KvResult.Found) KvResult.decode(answer)).entry().stream().toList();
     }
 
     /**
@@ -49,16 +81,20 @@ public final class Router implements ShardSet {
      * @throws IllegalStateException on the client's own thread
      */
     public static Router open(QuorateClient client, String name) {
-        Router router = new Router(client, name);
+        Objects.requireNonNull(name, "name");
+        long askedNanos = System.nanoTime();
+        List<KvEntry> found;
         try {
-            router.watch.look(router.defaultTimeout());
+            found = read(client, name, client.shard(ShardId.METADATA).defaultTimeout());
         } catch (ReadUnavailableException e) {
             throw new ReadUnavailableException(e.reason(), "route '" + name + "': " + e.getMessage());
         }
-        if (router.watch.known().route().isEmpty()) {
-            throw router.nowhere(Bytes.EMPTY);
+        if (found.stream().map(RouteJson::findIn).allMatch(Optional::isEmpty)) {
+            throw unknown("the cluster has no route '" + name + "'");
         }
-        router.watch.start();
+        Router router = new Router(client, name);
+        router.routes.learn(found, askedNanos);
+        router.routes.readEvery(READ_PERIOD);
         return router;
     }
 
@@ -92,7 +128,7 @@ public final class Router implements ShardSet {
 
     /** The shard that holds a key, as far as is known here; empty if none does. */
     public Optional<ShardId> shardOf(Bytes key) {
-        return watch.known().shardOf(key);
+        return known().shardOf(key);
     }
 
     /**
@@ -100,8 +136,11 @@ public final class Router implements ShardSet {
      * finds the halves of a split within a second. To read all shards, use {@link #queryAll(Bytes)}.
      */
     public List<ShardId> shards() {
-        watch.refreshSoon();
-        return watch.known().route().map(Route::shards).orElse(List.of());
+        return routes.known(SHARDS_MAX_AGE_NANOS)
+                .get(name)
+                .route()
+                .map(Route::shards)
+                .orElse(List.of());
     }
 
     /** Asks the leaders of all shards, with the client's default timeout. */
@@ -115,7 +154,7 @@ public final class Router implements ShardSet {
      * does not {@linkplain io.quorate.statemachine.app.StateView#owns own}, as {@code kv} does.
      *
      * <p>Each answer is linearizable, unless its shard is multi-master, but together they are no snapshot. A route whose ranges leave out
-     * some keys is read again first, which takes about 100 ms.
+     * some keys is read again first.
      *
      * @param timeout for all attempts together; from 1 ms to 24 days
      * @return the answers in the order of the route. If any shard fails, this fails as {@link ShardClient#query} does
@@ -176,8 +215,20 @@ public final class Router implements ShardSet {
         return order;
     }
 
-    RouteWatch watch() {
-        return watch;
+    String name() {
+        return name;
+    }
+
+    RouteCache routes() {
+        return routes;
+    }
+
+    KnownRoute known() {
+        return routes.known().get(name);
+    }
+
+    WaitingRoom room() {
+        return room;
     }
 
     Duration defaultTimeout() {
@@ -195,11 +246,13 @@ public final class Router implements ShardSet {
 
     /** What is said of a key that no shard holds. */
     ReadUnavailableException nowhere(Bytes key) {
-        return new ReadUnavailableException(
-                RejectReason.UNKNOWN_SHARD,
-                (watch.known().route().isEmpty()
-                                ? "the cluster has no route '" + name + "'"
-                                : "route '" + name + "' sends key " + key + " to no shard")
-                        + "; see 'quorate topology show'");
+        return unknown(
+                known().route().isEmpty()
+                        ? "the cluster has no route '" + name + "'"
+                        : "route '" + name + "' sends key " + key + " to no shard");
+    }
+
+    private static ReadUnavailableException unknown(String problem) {
+        return new ReadUnavailableException(RejectReason.UNKNOWN_SHARD, problem + "; see 'quorate topology show'");
     }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Leads clients away from superseded replicas, and to the members that the node's facts name. */
-record InformedLocator(ShardHost host, RouteMembership routes) implements ShardLocator {
+record InformedLocator(ShardHost host, RouteModule routes) implements ShardLocator {
 
     @Override
     public List<Peer> peersOf(ShardId shard) {

@@ -151,7 +151,7 @@ public final class QuorateNode implements AutoCloseable {
     private final Optional<ClusterBootstrap> bootstrap;
     private final ClaimedNode claimed;
     private final EmbeddedClient client;
-    private final RouteMembership routes;
+    private final RouteModule routes;
     private final CursorKeyHost cursorKey;
     /** Serves operators until the node is part of a cluster, and once it was dismissed. Guarded by this. */
     private Server waiting;
@@ -341,9 +341,9 @@ public final class QuorateNode implements AutoCloseable {
                     () -> port.filter(QuorateServices::refusesClients).isPresent()));
             modules.attach(new RecoveryOperations(chunks));
             modules.attach(new RepairModule(setAside, config.seeds()));
-            modules.attach(new MessageModule(client::another));
-            this.routes = new RouteMembership(client::another);
+            this.routes = new RouteModule(client::another);
             modules.attach(routes);
+            modules.attach(new MessageModule(client::another));
             this.cursorKey = new CursorKeyHost(new ClusterCursorKey(directory.path(), client::another));
             modules.attach(duties);
             this.takeover = extras.shipping().promoteAfter().map(after -> new StandbyTakeover(after, System::nanoTime));

@@ -3,7 +3,9 @@ package io.quorate.statemachine.node.messages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.client.ClientWorkers;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.route.RouteCache;
 import io.quorate.tables.Request;
 import io.quorate.tables.Schema;
 import io.quorate.tables.TableApplication;
@@ -12,6 +14,7 @@ import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,7 +56,7 @@ class LateConfirmationTest {
                 nodes.replica("n1", SENDER.value()).orElseThrow(),
                 new TableApplication(SCHEMA),
                 () -> client,
-                new KnownRoutes(() -> client, () -> {}),
+                new RouteCache(List::of, ClientWorkers.of(client).child(), "routes", Runnable::run, System::nanoTime),
                 null,
                 () -> {});
     }

@@ -6,6 +6,7 @@ import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.MessageSender;
+import io.quorate.statemachine.route.RouteCache;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.apply.ReplicaFeed;
@@ -48,14 +49,14 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
             ManagedShard replica,
             MessageSender sender,
             Supplier<QuorateClient> client,
-            KnownRoutes routes,
+            RouteCache routes,
             PeerFacts peers,
             Runnable wake) {
         this.replica = replica;
         this.shard = replica.descriptor().shard();
         this.client = client;
         this.peers = peers;
-        this.destinations = new Destinations(replica, routes, this::hasSent);
+        this.destinations = new Destinations(replica, routes, this::hasSent, wake);
         this.wake = wake;
         this.sender = sender;
         this.courier = sender.courier(shard, this);

@@ -6,6 +6,7 @@ import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.route.MessageSender;
+import io.quorate.statemachine.route.RouteCache;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ThreadOwner.Stop;
@@ -72,8 +73,7 @@ public final class MessageModule implements NodeModule {
         final ScheduledThreadPoolExecutor timer;
         final PeerFacts peers;
         final Map<ManagedShard, Task> tasks = new ConcurrentHashMap<>();
-        final KnownRoutes routes =
-                new KnownRoutes(this::client, () -> tasks.values().forEach(Task::wake));
+        final RouteCache routes;
         private Optional<QuorateClient> client = Optional.empty();
         private volatile boolean closed;
 
@@ -81,6 +81,7 @@ public final class MessageModule implements NodeModule {
             this.node = node;
             this.timer = node.threads().timer(node.self().node() + "-messages", Stop.FINISH);
             this.peers = new PeerFacts(node);
+            this.routes = node.offered(RouteCache.class).orElseThrow();
             timer.setRemoveOnCancelPolicy(true);
         }
 
