@@ -1,22 +1,22 @@
 package io.quorate.cli.command.data;
 
-import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.JsonText;
 import io.quorate.cli.command.support.OnOneShard;
-import io.quorate.cli.command.support.Outage;
 import io.quorate.cli.command.support.Output;
 import io.quorate.cli.command.support.ShardKinds;
-import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ChangePosition;
 import io.quorate.statemachine.node.ChangeReader;
-import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.subscribe.KeyChange;
+import io.quorate.statemachine.subscribe.LogFollower;
+import io.quorate.statemachine.subscribe.LogSource;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.Lsn;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,7 +61,7 @@ final class KvWatchCommand extends OnOneShard implements Callable<Integer> {
             paramLabel = "ID",
             converter = Id.class,
             description = "Resume after the change with this id. Default: the slot's position, or else now.")
-    private ChangePosition position;
+    private ChangePosition start;
 
     @Option(
             names = "--slot",
@@ -77,9 +77,6 @@ final class KvWatchCommand extends OnOneShard implements Callable<Integer> {
             converter = Converters.Count.class,
             description = "Exit after N writes; a transaction is one. Default: no limit.")
     private Integer limit;
-
-    private final Outage outage = new Outage("kv watch");
-    private long printed;
 
     /** Reads the id of a change. */
     static final class Id implements ITypeConverter<ChangePosition> {
@@ -98,92 +95,77 @@ final class KvWatchCommand extends OnOneShard implements Callable<Integer> {
         Bytes wanted = encodings.key("--prefix", prefix);
         ShardDescriptor found = cluster().find(output()::progress, shard());
         ShardKinds.require(found, KvApplication.NAME);
-        Optional<SlotPlace> place = Optional.ofNullable(slot).map(name -> new SlotPlace(cluster(), found, name));
-        place.ifPresent(SlotPlace::begin);
-        return cluster().admin(trouble -> {}, admin -> {
-            ChangeReader reader = new ChangeReader(admin, found, Optional.ofNullable(slot));
-            if (position == null) {
-                position = reader.start();
-                reader.requireOwned(wanted);
+        try (ClusterAdmin admin = cluster().openAdmin(found, trouble -> {})) {
+            ChangeReader changes = new ChangeReader(admin, found, Optional.ofNullable(slot));
+            LogFollower<LogEntry> follower = new LogFollower<>(admin, found, Optional.ofNullable(slot), after -> {
+                ChangeReader.Page page = changes.after(start.at(after), LONG_POLL);
+                return new LogSource.Page<>(page.entries(), page.end().lsn());
+            });
+            if (start == null) {
+                start = changes.start();
+                changes.requireOwned(wanted);
             }
-            output().progress("kv watch: watching after " + position);
-            while (!isDone()) {
-                next(reader).ifPresent(page -> {
-                    reader.requireOwned(wanted);
-                    print(page, wanted);
-                    place.ifPresent(kept -> confirm(kept, page.entries().size()));
-                });
-            }
+            follower.moveTo(start.lsn());
+            output().progress("kv watch: watching after " + start);
+            follower.follow(
+                    new Printer(changes, wanted),
+                    new FollowNotes("kv watch", output(), slot, after -> "continuing after " + start.at(after)));
             return ExitCode.OK.status();
-        });
-    }
-
-    private boolean isDone() {
-        return limit != null && printed >= limit;
-    }
-
-    /** Returns empty if the shard could not be read for the whole timeout. */
-    private Optional<ChangeReader.Page> next(ChangeReader reader) {
-        try {
-            ChangeReader.Page page = reader.after(position, LONG_POLL);
-            if (outage.isOver()) {
-                output().note("kv watch: continuing after " + position);
-            }
-            return Optional.of(page);
-        } catch (AdminException e) {
-            if (!Attempts.mayPass(e)) {
-                throw e;
-            }
-            outage.goesOn(position.lsn().next(), e.getMessage(), System.nanoTime())
-                    .ifPresent(output()::note);
-            return Optional.empty();
         }
     }
 
-    /** A confirmation that fails in an outage is repeated after the next page. */
-    private void confirm(SlotPlace place, int entries) {
-        try {
-            place.printed(position.lsn().next(), entries, isDone());
-        } catch (CommandFailure e) {
-            if (isDone() || e.code() != ExitCode.UNAVAILABLE && e.code() != ExitCode.INDETERMINATE) {
-                throw e;
+    /** Prints the changes of the wanted keys, up to the limit. */
+    private final class Printer implements LogFollower.Reader<LogEntry> {
+        private final ChangeReader source;
+        private final Bytes wanted;
+        private long printed;
+
+        Printer(ChangeReader source, Bytes wanted) {
+            this.source = source;
+            this.wanted = wanted;
+        }
+
+        @Override
+        public Lsn take(List<LogEntry> entries, Lsn end) {
+            source.requireOwned(wanted);
+            for (LogEntry entry : entries) {
+                List<KeyChange> changes = KeyChange.of(entry).stream()
+                        .filter(change -> change.key().startsWith(wanted))
+                        .toList();
+                if (!changes.isEmpty()) {
+                    ChangePosition id = start.at(entry.lsn());
+                    output().line(output().json() ? json(id, changes) : rows(id, changes));
+                    output().requireTaken();
+                    printed++;
+                }
+                if (isDone()) {
+                    return entry.lsn();
+                }
             }
-            output().note("kv watch: slot " + slot + " is not confirmed yet: " + e.getMessage());
+            return end;
+        }
+
+        @Override
+        public boolean isDone() {
+            return limit != null && printed >= limit;
         }
     }
 
-    private void print(ChangeReader.Page page, Bytes wanted) {
-        for (LogEntry entry : page.entries()) {
-            position = position.at(entry.lsn());
-            List<KeyChange> changes = KeyChange.of(entry).stream()
-                    .filter(change -> change.key().startsWith(wanted))
-                    .toList();
-            if (!changes.isEmpty()) {
-                output().line(
-                                output().json()
-                                        ? json(changes)
-                                        : changes.stream().map(this::row).collect(Collectors.joining("\n")));
-                output().requireTaken();
-                printed++;
-            }
-            if (isDone()) {
-                return;
-            }
-        }
-        position = page.end();
+    private String rows(ChangePosition id, List<KeyChange> changes) {
+        return changes.stream().map(change -> row(id, change)).collect(Collectors.joining("\n"));
     }
 
-    private String row(KeyChange change) {
-        return position + "\t" + type(change) + "\t" + encodings.keys().field(change.key())
+    private String row(ChangePosition id, KeyChange change) {
+        return id + "\t" + type(change) + "\t" + encodings.keys().field(change.key())
                 + change.value()
                         .map(value -> "\t" + encodings.values().field(value))
                         .orElse("");
     }
 
-    private String json(List<KeyChange> changes) {
+    private static String json(ChangePosition id, List<KeyChange> changes) {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("id", position.toString());
-        json.put("version", position.lsn().value());
+        json.put("id", id.toString());
+        json.put("version", id.lsn().value());
         json.put("changes", changes.stream().map(KvWatchCommand::fields).toList());
         return Output.toJson(json);
     }

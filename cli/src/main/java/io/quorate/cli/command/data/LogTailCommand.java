@@ -6,28 +6,30 @@ import io.quorate.cli.command.support.EntryPrinter;
 import io.quorate.cli.command.support.EntryText;
 import io.quorate.cli.command.support.ErrorReport;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.command.support.OnOneShard;
-import io.quorate.cli.command.support.Outage;
 import io.quorate.cli.text.TerminalText;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.logapp.LogPage;
+import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.raft.ApplicationCatalog;
-import io.quorate.statemachine.subscribe.SameShard;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.subscribe.LogFollower;
+import io.quorate.statemachine.subscribe.LoggedEntries;
 import io.quorate.tables.calls.LoggedCommands;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
-import io.quorate.wal.log.ReadUnavailableException;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -55,14 +57,9 @@ import tools.jackson.databind.node.ObjectNode;
         },
         footer = {"  quorate log tail audit --from 1", "  quorate log tail audit --from 1000 --follow --lsn"})
 final class LogTailCommand extends OnOneShard implements Callable<Integer> {
-    private static final long POLL_MILLIS = 100;
-    private static final long RETRY_MILLIS = 500;
     private static final Duration LONG_POLL = Duration.ofSeconds(2);
     /** Of one read that is repeated anyway. */
     private static final Duration FOLLOW_PATIENCE = Duration.ofSeconds(5);
-
-    /** While nothing comes, which is also how a shorter log under the same name looks. */
-    private static final Duration COMPARE_EACH = Duration.ofSeconds(1);
 
     @Spec
     private CommandSpec spec;
@@ -73,7 +70,7 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
             defaultValue = "1",
             converter = Converters.Position.class,
             description = "LSN of the first entry to print. Default: ${DEFAULT-VALUE}")
-    private Lsn next;
+    private Lsn from;
 
     @Option(
             names = "--slot",
@@ -100,48 +97,50 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
             description = "How lines are written: text, hex or base64. Default: ${DEFAULT-VALUE}")
     private Encoding encoding;
 
-    /** Printed and not told to the slot's place yet. */
-    private int entries;
-
-    private long comparedNanos = System.nanoTime();
-
-    private final Outage outage = new Outage("log tail");
-    /** By the latest search. */
-    private Optional<String> leader = Optional.empty();
-
     /** Opened once an entry looks like a command of a table application. */
     private Optional<QuorateClient> catalogClient = Optional.empty();
 
     private LoggedCommands commands;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    public Integer call() throws IOException {
         if (framed && encoding != Encoding.TEXT) {
             throw new ParameterException(spec.commandLine(), "--encoding applies to lines, not to --framed");
         }
         ShardDescriptor found = cluster().find(output()::progress, shard());
-        Optional<SlotPlace> place = Optional.ofNullable(slot).map(name -> new SlotPlace(cluster(), found, name));
-        if (place.isPresent()) {
-            next = place.get().begin();
+        Optional<String> through = Optional.ofNullable(slot);
+        try (ClusterAdmin slots = cluster().openAdmin(found, trouble -> {});
+                ClusterAdmin reads = cluster().openAdmin(found, trouble -> {}, patience());
+                LoggedEntries source = new LoggedEntries(
+                        reads, found, through, longPoll(), now -> cluster().client(now, patience()))) {
+            LogFollower<LogPage.Entry> follower = new LogFollower<>(slots, found, through, source);
+            if (through.isEmpty()) {
+                follower.moveTo(new Lsn(from.value() - 1));
+            }
+            return print(found, follower, reads);
         }
+    }
+
+    private int print(ShardDescriptor found, LogFollower<LogPage.Entry> follower, ClusterAdmin admin)
+            throws IOException {
         OutputStream out = new BufferedOutputStream(System.out, 1 << 16); // which others still need: never closed
         commands = new LoggedCommands(() -> catalogSource(found));
         EntryPrinter printer = printer(found, out);
         printer.begin();
         try {
-            tail(found, printer, place);
-        } catch (RuntimeException | IOException e) {
+            tail(follower, (entries, end) -> take(printer, entries, end), admin);
+        } catch (RuntimeException e) {
             CommandFailure failure = ErrorReport.failure(e, spec.commandLine().getErr());
             ObjectNode error = ErrorReport.json(failure.code(), failure.getMessage());
-            if (printer.end(next, Optional.of(error))) {
+            if (printer.end(follower.position().next(), Optional.of(error))) {
                 return failure.code().status();
             }
             throw failure;
         } finally {
             catalogClient.ifPresent(QuorateClient::close);
         }
-        printer.end(next, Optional.empty());
-        return place.isPresent() && isOneObject() ? confirm(place.get()) : ExitCode.OK.status();
+        printer.end(follower.position().next(), Optional.empty());
+        return isOneObject() ? confirm(follower) : ExitCode.OK.status();
     }
 
     /** Each reading takes a new client, because the shard may have moved since the last. */
@@ -155,9 +154,9 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
     }
 
     /** The object on standard output is whole: there is no room for an error there. */
-    private int confirm(SlotPlace place) {
+    private int confirm(LogFollower<?> follower) {
         try {
-            place.printed(next, entries, true);
+            follower.confirmAll();
             return ExitCode.OK.status();
         } catch (RuntimeException e) {
             CommandFailure failure = ErrorReport.failure(e, spec.commandLine().getErr());
@@ -195,97 +194,41 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
         return shorter ? FOLLOW_PATIENCE : cluster().timeout();
     }
 
-    private EntrySource source(ShardDescriptor found) {
-        Duration patience = patience();
-        Duration half = patience.dividedBy(2);
+    private Duration longPoll() {
+        Duration half = patience().dividedBy(2);
         Duration wait = LONG_POLL.compareTo(half) < 0 ? LONG_POLL : half;
-        return EntrySource.of(found, cluster(), patience, follow ? wait : Duration.ZERO);
+        return follow ? wait : Duration.ZERO;
     }
 
-    private void tail(ShardDescriptor first, EntryPrinter printer, Optional<SlotPlace> place)
-            throws IOException, InterruptedException {
-        EntrySource source = source(first);
+    private void tail(
+            LogFollower<LogPage.Entry> follower, LogFollower.Reader<LogPage.Entry> reader, ClusterAdmin admin) {
+        if (follow) {
+            Function<Lsn, String> resumption = after -> "goes on from lsn " + after.next() + ledBy(admin);
+            follower.follow(reader, new FollowNotes("log tail", output(), slot, resumption));
+        } else {
+            follower.catchUp(reader, !isOneObject());
+        }
+    }
+
+    private Lsn take(EntryPrinter printer, List<LogPage.Entry> entries, Lsn end) {
+        commands.mayBeOutdated();
         try {
-            while (true) {
-                Optional<LogPage> page = read(source, first, place);
-                if (page.isEmpty()) {
-                    Optional<ShardDescriptor> again = findAgain();
-                    if (again.isPresent()) {
-                        source.close();
-                        source = source(again.get());
-                    }
-                    continue;
-                }
-                commands.mayBeOutdated();
-                for (LogPage.Entry entry : page.get().entries()) {
-                    printer.print(entry);
-                }
-                printer.flush();
-                output().requireTaken();
-                boolean atEnd = page.get().next().equals(next);
-                next = page.get().next();
-                entries += page.get().entries().size();
-                if (place.isPresent() && !isOneObject()) {
-                    place.get().printed(next, entries, atEnd);
-                    entries = 0;
-                }
-                if (atEnd && !follow) {
-                    return;
-                }
-                if (atEnd) {
-                    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-                }
+            for (LogPage.Entry entry : entries) {
+                printer.print(entry);
             }
-        } finally {
-            source.close();
+            printer.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+        output().requireTaken();
+        return end;
     }
 
-    /** Empty if it failed for a reason that passes, and somebody waits. */
-    private Optional<LogPage> read(EntrySource source, ShardDescriptor first, Optional<SlotPlace> place)
-            throws InterruptedException {
+    private String ledBy(ClusterAdmin admin) {
         try {
-            LogPage page = source.read(next);
-            if (!page.next().equals(next) || System.nanoTime() - comparedNanos >= COMPARE_EACH.toNanos()) {
-                cluster().admin(trouble -> {}, patience(), admin -> {
-                    SameShard.require(admin, first);
-                    return first;
-                });
-                comparedNanos = System.nanoTime();
-            }
-            place.ifPresent(reader -> reader.requireActive(page));
-            if (outage.isOver()) {
-                output().note("log tail: goes on from lsn " + next
-                        + leader.map(node -> ", led by " + node).orElse(""));
-            }
-            return Optional.of(page);
-        } catch (RuntimeException e) {
-            retryOrFail(e);
-            return Optional.empty();
+            return ", led by " + admin.typed().leader(shard()).node().value();
+        } catch (AdminException theNextReadReportsIt) {
+            return "";
         }
-    }
-
-    /** The shard may be elsewhere by now, or gone: then this fails. */
-    private Optional<ShardDescriptor> findAgain() throws InterruptedException {
-        try {
-            return Optional.of(cluster().admin(trouble -> {}, FOLLOW_PATIENCE, admin -> {
-                leader = Optional.of(admin.typed().leader(shard()).node().value());
-                return admin.find(shard());
-            }));
-        } catch (RuntimeException e) {
-            retryOrFail(e);
-            return Optional.empty();
-        }
-    }
-
-    private void retryOrFail(RuntimeException e) throws InterruptedException {
-        CommandFailure failure = Failures.known(e).orElseThrow(() -> e);
-        boolean passes =
-                failure.code() == ExitCode.UNAVAILABLE || failure.getCause() instanceof ReadUnavailableException;
-        if (!follow || !passes) {
-            throw failure;
-        }
-        outage.goesOn(next, failure.getMessage(), System.nanoTime()).ifPresent(output()::note);
-        TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
     }
 }

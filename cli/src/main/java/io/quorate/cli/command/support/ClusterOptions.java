@@ -222,7 +222,12 @@ public final class ClusterOptions {
 
     /** Returns an admin that is bound to the shard's cluster. The caller closes it. */
     public ClusterAdmin openAdmin(ShardDescriptor shard, Consumer<String> progress) {
-        return new ClusterAdmin(servers, tls(), token(), timeout(), timeout(), progress).bindTo(shard.cluster());
+        return openAdmin(shard, progress, timeout());
+    }
+
+    /** The same with another timeout. */
+    public ClusterAdmin openAdmin(ShardDescriptor shard, Consumer<String> progress, Duration patience) {
+        return new ClusterAdmin(servers, tls(), token(), patience, patience, progress).bindTo(shard.cluster());
     }
 
     /** Returns the settings of a client that finds the shard. */

@@ -9,6 +9,7 @@ import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.identity.DataDirectoryException;
+import io.quorate.statemachine.subscribe.UnusableSlotException;
 import io.quorate.tables.calls.CallException;
 import io.quorate.tables.rows.RowsException;
 import io.quorate.tables.wire.RefusalText;
@@ -115,6 +116,9 @@ public final class Failures {
                     write.outcome() instanceof AppendOutcome.Rejected rejected
                             ? ofReason(rejected.reason())
                             : write.mayHaveHappened() ? ExitCode.INDETERMINATE : ExitCode.REFUSED);
+        }
+        if (failure instanceof UnusableSlotException slot) {
+            return Optional.of(slot.exists() ? ExitCode.REFUSED : ExitCode.NOT_FOUND);
         }
         if (failure instanceof ConfigException || failure instanceof TlsException) {
             return Optional.of(ExitCode.USAGE);

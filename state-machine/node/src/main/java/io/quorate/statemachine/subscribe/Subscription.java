@@ -1,6 +1,5 @@
 package io.quorate.statemachine.subscribe;
 
-import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ops.PlainPuts;
@@ -12,7 +11,6 @@ import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
-import io.quorate.wal.slot.SlotCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,10 +25,6 @@ import java.util.function.Predicate;
 @Stable
 public final class Subscription {
     private static final Duration WAIT = Duration.ofSeconds(1);
-    private static final Duration CONFIRM_EACH = Duration.ofSeconds(1);
-
-    /** Entries of the log's own, as of sessions, that are confirmed all the same, so that the log can go. */
-    private static final int MOST_PASSED = 1_000;
 
     private final ClusterAdmin publisher;
     private final ShardId shard;
@@ -38,13 +32,7 @@ public final class Subscription {
     private final String slot;
     private final AuditSubscriber subscriber;
     private final Optional<KvMirror> mirror;
-    private long next;
-    private long confirmed;
-
-    /** The last entry that is worth a confirmation: that is an entry, too, and must not call for the next. */
-    private long news;
-
-    private long confirmedNanos = System.nanoTime();
+    private final LogFollower<AuditedEntry> follower;
 
     /**
      * Begins where the subscriber is, or else where the slot is.
@@ -110,7 +98,12 @@ public final class Subscription {
                 ? Optional.of(found)
                 : Optional.empty();
         mirror.ifPresent(it -> it.claim(slot, ((Effective) subscriber).filter()));
-        this.confirmed = confirmed();
+        try {
+            this.follower = new LogFollower<>(publisher, descriptor, Optional.of(slot), this::read);
+        } catch (UnusableSlotException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        }
+        long confirmed = follower.confirmed().value();
         long had = subscriber.position().value();
         if (had > 0 && had < confirmed) {
             throw new IllegalStateException("the subscriber has entries up to " + had + ", and slot " + slot
@@ -121,20 +114,21 @@ public final class Subscription {
             throw new IllegalStateException("the subscriber has entries up to " + had + ", and shard " + shard
                     + " ends with " + end + ": it is another one of that name");
         }
-        this.news = had;
-        this.next = Math.max(had, confirmed) + 1;
+        if (had > 0) {
+            follower.resumeAfter(new Lsn(had));
+        }
     }
 
-    private long confirmed() {
-        for (SlotInfo found : publisher.typed().slots(shard)) {
-            if (found.name().equals(slot)) {
-                if (!found.isActive()) {
-                    throw new IllegalStateException("slot " + slot + " is " + found.condition());
-                }
-                return found.confirmed();
-            }
+    private LogSource.Page<AuditedEntry> read(Lsn position) {
+        Lsn from = position.next();
+        LogSlice slice = publisher.tail(shard, from, WAIT);
+        SameShard.require(publisher, descriptor);
+        if (slice.next().compareTo(from) <= 0) {
+            return new LogSource.Page<>(List.of(), position);
         }
-        throw new IllegalStateException("shard " + shard + " has no slot " + slot);
+        Lsn upTo = new Lsn(slice.next().value() - 1);
+        return new LogSource.Page<>(
+                AuditedEntry.join(slice.entries(), publisher.outcomes(shard, slot, from, upTo)), upTo);
     }
 
     /**
@@ -146,27 +140,24 @@ public final class Subscription {
      *     It is also {@code REFUSED} after the last entry of a shard that was split, or whose place a standby has taken
      */
     public boolean deliver() {
-        LogSlice slice = publisher.tail(shard, new Lsn(next), WAIT);
-        SameShard.require(publisher, descriptor);
-        boolean any = slice.next().value() > next;
-        if (any) {
-            Lsn upTo = new Lsn(slice.next().value() - 1);
-            List<AuditedEntry> entries =
-                    AuditedEntry.join(slice.entries(), publisher.outcomes(shard, slot, new Lsn(next), upTo));
-            subscriber.take(entries, upTo);
-            news = entries.isEmpty() ? news : upTo.value();
-            next = slice.next().value();
-        } else {
-            // A source that went back is silent until it has reached the position again.
-            mirror.ifPresent(KvMirror::requireSameHistory);
-        }
-        if (!any && isReplaced() && publisher.typed().leader(shard).appliedLsn() < next) {
+        boolean any = follower.deliver((entries, upTo) -> {
+            if (upTo.equals(delivered())) {
+                // A source that went back is silent until it has reached the position again.
+                mirror.ifPresent(KvMirror::requireSameHistory);
+            } else {
+                subscriber.take(entries, upTo);
+            }
+            return upTo;
+        });
+        if (!any
+                && isReplaced()
+                && publisher.typed().leader(shard).appliedLsn() <= delivered().value()) {
             throw new AdminException(
                     AdminError.REFUSED,
                     "shard " + shard + " was split or replaced by its standby, and ends with entry " + delivered()
                             + ", which was delivered; go on with its successors");
         }
-        if (!any || System.nanoTime() - confirmedNanos >= CONFIRM_EACH.toNanos()) {
+        if (follower.isConfirmationDue(!any)) {
             confirm();
         }
         return any;
@@ -177,29 +168,23 @@ public final class Subscription {
     }
 
     private void confirm() {
-        long stored = subscriber.position().value();
-        long upTo = stored > 0 ? stored : next - 1;
-        if (mirror.isPresent() && upTo > confirmed) {
-            upTo = mirror.get().securePosition().value();
+        Lsn stored = subscriber.position();
+        Lsn upTo = stored.value() > 0 ? stored : delivered();
+        if (mirror.isPresent() && upTo.compareTo(follower.confirmed()) > 0) {
+            upTo = mirror.get().securePosition();
         }
-        if (Math.min(upTo, news) > confirmed || upTo - confirmed >= MOST_PASSED) {
-            SlotCommand command = new SlotCommand(SlotCommand.Operation.CONFIRM, slot, new Lsn(upTo), 0);
-            SameShard.require(publisher, descriptor);
-            try {
-                publisher.typed().changeSlot(shard, command);
-            } catch (AdminException e) {
-                // Such a shard takes no confirmation, which must not keep its last entries from the subscriber.
-                if (e.kind() != AdminError.REFUSED || !isReplaced()) {
-                    throw e;
-                }
+        try {
+            follower.confirm(upTo);
+        } catch (AdminException e) {
+            // Such a shard takes no confirmation, which must not keep its last entries from the subscriber.
+            if (e.kind() != AdminError.REFUSED || !isReplaced()) {
+                throw e;
             }
-            confirmed = upTo;
-            confirmedNanos = System.nanoTime();
         }
     }
 
     /** The last entry that was delivered. */
     public Lsn delivered() {
-        return new Lsn(next - 1);
+        return follower.position();
     }
 }
