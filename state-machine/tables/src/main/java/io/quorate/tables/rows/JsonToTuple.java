@@ -1,6 +1,5 @@
 package io.quorate.tables.rows;
 
-import io.quorate.statemachine.client.json.Json;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Labels;
 import io.quorate.tables.codec.Shape;
@@ -21,6 +20,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 
@@ -29,12 +30,23 @@ import tools.jackson.core.json.JsonReadFeature;
  * application's own codec, but sets and maps keep the order of the input, and a row keeps its own trailing zeros.
  */
 final class JsonToTuple {
-    private static final JsonFactory JSON = Json.factory()
+    private static final int MAX_DEPTH = 1000;
+    private static final int MAX_STRING_CHARS = 20_000_000;
+
+    /** It has the defaults and limits of Jackson 2, as the node's factory does, which is not among the types that tables may use. */
+    static final JsonFactory JSON = JsonFactory.builder()
+            .configureForJackson2()
+            .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             // Python writes NaN and Infinity without quotes.
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
             // An export writes the keys of a map as names, however long they are.
-            .streamReadConstraints(
-                    Json.readLimits().maxNameLength(TextInput.MAX_LINE_CHARS).build())
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNameLength(TextInput.MAX_LINE_CHARS)
+                    .maxNestingDepth(MAX_DEPTH)
+                    .maxStringLength(MAX_STRING_CHARS)
+                    .build())
+            .streamWriteConstraints(
+                    StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
             .build();
 
     private static final Set<Scalar> NUMBERS = Set.of(

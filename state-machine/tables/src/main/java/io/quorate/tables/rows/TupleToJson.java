@@ -1,6 +1,5 @@
 package io.quorate.tables.rows;
 
-import io.quorate.statemachine.client.json.Json;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Labels;
 import io.quorate.tables.codec.Shape;
@@ -11,6 +10,7 @@ import io.quorate.wal.log.Bytes;
 import java.io.StringWriter;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
 
 /** Writes a row, a request, a result or an event as one line of JSON, which {@link JsonToTuple} reads back without loss. */
 final class TupleToJson {
@@ -43,7 +43,7 @@ final class TupleToJson {
 
     private static String write(Shape shape, Bytes tuple, boolean lenient, Labels labels, int version) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator json = Json.MAPPER.createGenerator(text)) {
+        try (JsonGenerator json = JsonToTuple.JSON.createGenerator(ObjectWriteContext.empty(), text)) {
             new TupleToJson(json, lenient, labels, version).flat(shape, new TupleReader(tuple));
         }
         return text.toString();

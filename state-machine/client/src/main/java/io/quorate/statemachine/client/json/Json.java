@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The source of every JSON mapper and factory. They have the defaults and limits of Jackson 2, which define the stored formats and
+ * The source of JSON mappers and factories. They have the defaults and limits of Jackson 2, which define the stored formats and
  * the answers: fields keep the order of their declaration, an enum is its name, and an unknown field is refused.
  */
 public final class Json {
@@ -37,14 +37,13 @@ public final class Json {
                 // A table of field names would keep those of every request. Without it, parse text: bytes that are
                 // not UTF-8 would be replaced, and not refused.
                 .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
-                .streamReadConstraints(readLimits().build())
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxNestingDepth(MAX_DEPTH)
+                        .maxStringLength(MAX_STRING_CHARS)
+                        .build())
                 .streamWriteConstraints(StreamWriteConstraints.builder()
                         .maxNestingDepth(MAX_DEPTH)
                         .build());
-    }
-
-    public static StreamReadConstraints.Builder readLimits() {
-        return StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).maxStringLength(MAX_STRING_CHARS);
     }
 
     /** Returns why a text was refused, without Jackson's description of its source. */

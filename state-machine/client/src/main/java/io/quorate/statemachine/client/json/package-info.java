@@ -1,2 +1,2 @@
-/** Jackson's settings for all modules. */
+/** Jackson's settings for all modules but that of tables. */
 package io.quorate.statemachine.client.json;
