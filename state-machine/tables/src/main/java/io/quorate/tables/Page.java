@@ -66,11 +66,21 @@ public record Page<R>(List<R> rows, Optional<String> next, Bytes order) {
         if (!CursorCipher.isSealed(order) && !CursorCipher.isSealed(other.order)) {
             return mergePlain(other);
         }
+        // A client can do this without the key, which spares it a trip to a replica.
+        if (CursorCipher.isSealed(order) && other.isExhausted()) {
+            return this;
+        } else if (CursorCipher.isSealed(other.order) && isExhausted()) {
+            return other;
+        }
         CursorSeal seal = CursorSeal.CURRENT.orElseThrow(SealedPageException::new);
         // A replica below feature level 14 seals no page of its own, but must not unseal those of other shards.
         return opened(seal)
                 .mergePlain(other.opened(seal))
                 .sealed(seal.openingKeys().findFirst());
+    }
+
+    private boolean isExhausted() {
+        return rows.isEmpty() && next.isEmpty();
     }
 
     private Page<R> mergePlain(Page<R> other) {

@@ -119,6 +119,16 @@ class SealedCursorsTest {
     }
 
     @Test
+    void aClientNeedsNoKeyToMergeAPageWithOneThatHasNothingMore() {
+        Page<Integer> some = notes.call(new Ask("ann", START));
+        Page<Integer> none = notes.call(new Ask("bob", START));
+
+        assertThat(some.merge(none)).isEqualTo(some);
+        assertThat(none.merge(some)).isEqualTo(some);
+        assertThatThrownBy(() -> some.merge(some)).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
     void aChangedAForeignAndAPlainCursorAreRefused() {
         String cursor = notes.call(new Ask("ann", START)).next().orElseThrow();
         List<String> bad = new ArrayList<>(List.of(cursor.substring(0, 20), cursor + "AAAA", plainCursor()));

@@ -40,7 +40,7 @@ final class RangeScan {
         while (isBefore(start, end)) {
             boolean limited = newRuns < MAX_NEW_RUNS;
             try {
-                visit(cursor.between(stored(start), bound(end), limited), start, end, visitor);
+                visit(cursor.between(stored(start), bound(end), limited), limited, start, end, visitor);
                 return;
             } catch (RocksDBException e) {
                 if (!limited || e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
@@ -57,7 +57,13 @@ final class RangeScan {
         }
     }
 
-    private void visit(RocksIterator iterator, Bytes start, Bytes end, Visitor visitor) throws RocksDBException {
+    /**
+     * Keys that are appended to a queue divide its known run into short ones, and a step crosses those faster than a seek. A limited iterator
+     * therefore steps over runs until it meets a long one.
+     */
+    private void visit(RocksIterator iterator, boolean limited, Bytes start, Bytes end, Visitor visitor)
+            throws RocksDBException {
+        boolean steps = limited;
         Bytes nextRun = start;
         iterator.seek(stored(start));
         while (iterator.isValid()) {
@@ -77,7 +83,13 @@ final class RangeScan {
             if (!isBefore(afterRun, end)) {
                 return;
             }
-            iterator.seek(stored(afterRun));
+            if (steps) {
+                iterator.next();
+                steps = iterator.isValid();
+            }
+            if (!steps) {
+                iterator.seek(stored(afterRun));
+            }
         }
         iterator.status();
     }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -107,6 +108,38 @@ class ScanWorkTest {
             long steps = work.getInternalDeleteSkippedCount() + work.getInternalKeySkippedCount();
             assertThat(steps / rounds / keysPerRound).as("steps for a key").isBetween(1L, 200L);
         }
+    }
+
+    @Test
+    void keysThatFollowADrainedQueueAreReadWithoutASeekForEach() throws RocksDBException {
+        try (RocksDbStateStoreFactory factory =
+                        new RocksDbStateStoreFactory(new RocksDbMemory(32 << 20, 16 << 20, 4 << 20, 2));
+                RocksDB counters = RocksDB.open(directory.resolve("counters").toString());
+                StateStore store = factory.open(directory.resolve("store"), Optional.empty())) {
+            counters.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            write(store, numbered(0, 1000), List.of());
+            write(store, List.of(), numbered(0, 1000));
+            assertThat(keysOf(store)).isEmpty();
+            write(store, numbered(1000, 1000), List.of());
+            counters.getPerfContext().reset();
+
+            assertThat(keysOf(store)).isEqualTo(numbered(1000, 1000));
+            assertThat(counters.getPerfContext().getSeekOnMemtableCount()).isBetween(1L, 10L);
+        }
+    }
+
+    private static List<Bytes> numbered(int first, int count) {
+        return LongStream.range(first, first + count)
+                .mapToObj(i -> utf8("" + (1_000_000 + i)))
+                .toList();
+    }
+
+    private static List<Bytes> keysOf(StateStore store) {
+        List<Bytes> keys = new ArrayList<>();
+        try (StateSnapshot snapshot = store.snapshot()) {
+            snapshot.view(Keyspace.USER).scanPrefix(utf8("1"), (key, value) -> keys.add(key));
+        }
+        return keys;
     }
 
     private static List<Bytes> scattered(int first, int count) {
