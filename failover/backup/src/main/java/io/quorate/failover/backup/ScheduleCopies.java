@@ -9,24 +9,28 @@ import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.address.Spread;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
+import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.retry.Backoff;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +45,7 @@ final class ScheduleCopies {
     private static final Logger log = LoggerFactory.getLogger(ScheduleCopies.class);
     private static final int VERSION = 1;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration RETRY = Duration.ofSeconds(10);
+    private static final Backoff RETRY_NANOS = Backoff.inNanos(TIMEOUT, TIMEOUT);
     private static final ScheduleDeclaration NEVER = new ScheduleDeclaration(0, Optional.empty());
 
     /** The content of the file. */
@@ -49,18 +53,20 @@ final class ScheduleCopies {
 
     private final ModuleContext node;
     private final Path file;
+    private final Executor calls;
+    private final Spread<Peer> spread = new Spread<>(RETRY_NANOS, Spread.NO_REFRESH);
     /** What each node has answered since this one leads. */
     private final Map<PeerId, ScheduleDeclaration> answers = new ConcurrentHashMap<>();
-    /** The calls under way, and when each node was last called. Only {@link #spread} uses these. */
-    private final Map<PeerId, Thread> calls = new HashMap<>();
+    /** Rises with each change and each election. */
+    private long revision;
 
-    private final Map<PeerId, Long> calledNanos = new HashMap<>();
     private ScheduleDeclaration spreading = NEVER;
-    private List<NodeRecord> nodes = List.of();
+    private Set<Peer> nodes = Set.of();
     private long nodesLsn = -1;
 
     ScheduleCopies(ModuleContext node) {
         this.node = node;
+        this.calls = node.threads().virtualThreads(node.self().node() + "-backup-copy");
         this.file = node.settings().dataDirectory().resolve(FILE);
     }
 
@@ -106,7 +112,7 @@ final class ScheduleCopies {
         ScheduleDeclaration declared = state.declaration().orElse(NEVER);
         if (led.isEmpty() || !declared.equals(spreading)) {
             answers.clear();
-            calledNanos.clear();
+            revision++;
             nodesLsn = -1;
             spreading = declared;
         }
@@ -127,34 +133,30 @@ final class ScheduleCopies {
         if (lsn != nodesLsn) {
             nodes = metadata.list(NodeRecord.PREFIX, NodeRecord.class).stream()
                     .filter(NodeRecord::isRegistered)
-                    .toList();
+                    .map(other -> other.as(Role.VOTER))
+                    .collect(Collectors.toSet());
             nodesLsn = lsn;
         }
-        calls.values().removeIf(call -> !call.isAlive());
-        for (NodeRecord other : nodes) {
-            PeerId peer = other.peer();
-            boolean isInformed = answers.containsKey(peer) && answers.get(peer).millis() >= declared.millis();
-            boolean isWaiting = calls.containsKey(peer)
-                    || calledNanos.containsKey(peer) && System.nanoTime() - calledNanos.get(peer) < RETRY.toNanos();
-            if (!isInformed && !isWaiting) {
-                calledNanos.put(peer, System.nanoTime());
-                Thread call = node.threads()
-                        .task(node.self().node() + "-backup-copy", Stop.FINISH, () -> exchange(other, declared));
-                calls.put(peer, call);
-                call.start();
-            }
-        }
+        spread.round(
+                System.nanoTime(),
+                nodes,
+                revision,
+                other -> CompletableFuture.supplyAsync(() -> exchange(other, declared), calls));
     }
 
-    private void exchange(NodeRecord other, ScheduleDeclaration declared) {
+    /** Returns whether the node has this declaration, or a later one. */
+    private boolean exchange(Peer other, ScheduleDeclaration declared) {
         try (ClusterAdmin admin = NodeModules.admin(node, TIMEOUT, log::debug)) {
-            answers.put(other.peer(), NodeModules.calls(admin).call(other.as(Role.VOTER), ScheduleOps.KEEP, declared));
+            ScheduleDeclaration kept = NodeModules.calls(admin).call(other, ScheduleOps.KEEP, declared);
+            answers.put(other.id(), kept);
+            return kept.millis() >= declared.millis();
         } catch (AdminException e) {
             log.debug(
                     "[{}] node {} has no copy of the backup schedule yet",
                     node.self().node(),
-                    other.node(),
+                    other.id().node(),
                     e);
+            return false;
         }
     }
 }

@@ -2,14 +2,17 @@ package io.quorate.statemachine.node.lineage;
 
 import io.quorate.statemachine.node.lineage.core.Family;
 import io.quorate.statemachine.node.lineage.core.FamilyKey;
+import io.quorate.statemachine.shard.address.Spread;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.retry.Backoff;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -23,7 +26,7 @@ final class LineageSpread implements PeerTransport.Receiver {
     static final String PROTOCOL = "lineage";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration RETRY = Duration.ofSeconds(2);
+    private static final Backoff RETRY_NANOS = Backoff.inNanos(Duration.ofSeconds(2), Duration.ofSeconds(2));
 
     /** A request. The answer is a {@link Lineage} with the same families, or with all. */
     record Request(boolean all, Lineage lineage) {}
@@ -32,8 +35,6 @@ final class LineageSpread implements PeerTransport.Receiver {
     private static final class Contact {
         final Map<FamilyKey, Family> knows = new HashMap<>();
         boolean answered;
-        int calls;
-        long dueNanos = System.nanoTime();
     }
 
     private final LineageStore store;
@@ -42,6 +43,7 @@ final class LineageSpread implements PeerTransport.Receiver {
     private final Executor workers;
     private final Runnable refresh;
     private final Map<PeerId, Contact> contacts = new HashMap<>();
+    private final Spread<Peer> spread = new Spread<>(RETRY_NANOS, Spread.NO_REFRESH);
 
     /** @param refresh records the state of this node's replicas, and may block */
     LineageSpread(
@@ -61,14 +63,17 @@ final class LineageSpread implements PeerTransport.Receiver {
     synchronized void spread() {
         List<Peer> peers = others.get();
         contacts.keySet().retainAll(peers.stream().map(Peer::id).collect(Collectors.toSet()));
-        for (Peer peer : peers) {
-            Contact contact = contactOf(peer);
-            if (contact.calls == 0
-                    && System.nanoTime() - contact.dueNanos >= 0
-                    && (!contact.answered || !newsFor(contact).isEmpty())) {
-                call(peer, !contact.answered);
-            }
-        }
+        spread.round(
+                System.nanoTime(),
+                Set.copyOf(peers),
+                store.revision(),
+                peer -> isCurrent(contactOf(peer))
+                        ? CompletableFuture.completedFuture(true)
+                        : call(peer, !contactOf(peer).answered));
+    }
+
+    private boolean isCurrent(Contact contact) {
+        return contact.answered && newsFor(contact).isEmpty();
     }
 
     /** Calls all nodes now. The result completes when each has answered or failed. */
@@ -91,16 +96,15 @@ final class LineageSpread implements PeerTransport.Receiver {
     private CompletableFuture<Boolean> call(Peer peer, boolean all) {
         Contact contact = contactOf(peer);
         Request request = new Request(all, store.of(newsFor(contact)));
-        contact.calls++;
         return transport
                 .call(peer.address(), Bytes.utf8(LineageFile.print(request)), TIMEOUT)
                 .thenAcceptAsync(
-                        answer -> take(contact, request, LineageFile.parse(answer.utf8(), Lineage.class)), workers)
-                .handle((done, failure) -> ended(contact, failure == null));
+                        answer -> take(peer, contact, request, LineageFile.parse(answer.utf8(), Lineage.class)), workers)
+                .handle((done, failure) -> failure == null);
     }
 
     /** Release 0.4 drops the declarations, and must not be sent them again and again. */
-    private synchronized void take(Contact contact, Request request, Lineage answer) {
+    private synchronized void take(Peer peer, Contact contact, Request request, Lineage answer) {
         contact.answered |= request.all();
         Map<FamilyKey, Family> sent =
                 request.lineage().items().stream().collect(Collectors.toMap(Lineage.Item::key, Lineage.Item::family));
@@ -110,12 +114,9 @@ final class LineageSpread implements PeerTransport.Receiver {
             Family told = item.family().merge(sent.getOrDefault(item.key(), Family.EMPTY));
             contact.knows.put(item.key(), merged.equals(told) ? merged : told);
         }
-    }
-
-    private synchronized boolean ended(Contact contact, boolean answered) {
-        contact.calls--;
-        contact.dueNanos = System.nanoTime() + (answered ? 0 : RETRY.toNanos());
-        return answered;
+        if (!isCurrent(contact)) {
+            spread.repeat(peer);
+        }
     }
 
     @Override

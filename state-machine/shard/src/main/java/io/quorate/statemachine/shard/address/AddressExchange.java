@@ -9,6 +9,7 @@ import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.retry.Backoff;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,6 +44,8 @@ public final class AddressExchange implements AutoCloseable {
     public static final String PROTOCOL = "addresses";
 
     static final String FILE = "ADDRESSES";
+    static final Backoff RETRY_TICKS = new Backoff(1, 8);
+    static final int REFRESH_TICKS = 30;
 
     private static final Logger log = LoggerFactory.getLogger(AddressExchange.class);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
@@ -98,7 +101,7 @@ public final class AddressExchange implements AutoCloseable {
     private final PeerTransport transport;
     private final Owner owner;
     private final ScheduledExecutorService thread;
-    private final ExchangeSchedule schedule = new ExchangeSchedule();
+    private final Spread<String> spread = new Spread<>(RETRY_TICKS, REFRESH_TICKS);
     private final Semaphore queue = new Semaphore(MAX_QUEUED_TABLES);
 
     /** The claims whose peers are being asked for at their old addresses. */
@@ -110,6 +113,7 @@ public final class AddressExchange implements AutoCloseable {
     private Map<PeerId, String> registered = Map.of();
     private long storedRevision = -1;
     private boolean storeFails;
+    private long ticks;
 
     /** Creates an exchange whose thread belongs to a host. */
     public AddressExchange(
@@ -192,7 +196,7 @@ public final class AddressExchange implements AutoCloseable {
                 thread,
                 "[" + self + "] the exchange of addresses",
                 () -> {
-                    schedule.tick();
+                    ticks++;
                     owner.tick(formerContacts());
                     exchange();
                 },
@@ -219,9 +223,7 @@ public final class AddressExchange implements AutoCloseable {
         if (!started || address.equals(settings.advertised())) {
             return CompletableFuture.completedFuture(null);
         }
-        return call(address, book.tableOf(own).encode(), CALL_TIMEOUT)
-                .thenAccept(table -> execute(() -> answered(address, table)))
-                .exceptionally(silent -> null);
+        return tell(address).handle((confirmed, silent) -> null);
     }
 
     private Map<PeerId, String> recorded() {
@@ -269,16 +271,15 @@ public final class AddressExchange implements AutoCloseable {
         Set<String> contacts = contacts();
         owner.round(contacts);
         store();
-        for (String address : schedule.due(contacts, book.revision())) {
-            call(address, book.tableOf(own).encode(), CALL_TIMEOUT)
-                    .whenComplete((table, failure) -> execute(() -> {
-                        schedule.ended(
-                                address, failure == null && table.others().contains(own));
-                        if (failure == null) {
-                            answered(address, table);
-                        }
-                    }));
-        }
+        spread.round(ticks, contacts, book.revision(), this::tell);
+    }
+
+    /** Completes with whether the node there has this node's address. */
+    private CompletableFuture<Boolean> tell(String address) {
+        return call(address, book.tableOf(own).encode(), CALL_TIMEOUT).thenApply(table -> {
+            execute(() -> answered(address, table));
+            return table.others().contains(own);
+        });
     }
 
     private CompletableFuture<AddressTable> call(String address, Bytes request, Duration timeout) {

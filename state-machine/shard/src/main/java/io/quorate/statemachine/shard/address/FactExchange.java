@@ -8,6 +8,7 @@ import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.retry.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ public final class FactExchange implements PeerTransport.Receiver {
     static final Duration PAUSE = Duration.ofSeconds(4);
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
-    private static final int MAX_BACKOFF_TICKS = 2;
+    private static final Backoff RETRY_TICKS = new Backoff(1, 2);
     private static final int TICKS_PER_FORMER_NODE = 5;
 
     private record Note(PeerId sender, long digest, Bytes facts) {
@@ -60,11 +61,11 @@ public final class FactExchange implements PeerTransport.Receiver {
     private final Map<String, PeerId> rivals = new ConcurrentHashMap<>();
 
     private final Set<String> silent = ConcurrentHashMap.newKeySet();
+    private final Spread<String> spread = new Spread<>(RETRY_TICKS, AddressExchange.REFRESH_TICKS);
 
-    /** This and the next two fields are guarded by this. */
-    private final ExchangeSchedule schedule = new ExchangeSchedule(MAX_BACKOFF_TICKS);
-
+    /** This and the next field are guarded by this. */
     private Set<String> contacts = Set.of();
+
     private long ticks;
     private volatile CompletableFuture<Void> survey = CompletableFuture.completedFuture(null);
     private volatile long awakeAtNanos;
@@ -116,7 +117,6 @@ public final class FactExchange implements PeerTransport.Receiver {
     /** Counts a second. Removed nodes are called in turn, because one that returns may know none of the present nodes. */
     public synchronized void tick(List<String> former) {
         noteAwake();
-        schedule.tick();
         if (++ticks % TICKS_PER_FORMER_NODE == 0 && !former.isEmpty()) {
             compare(former.get((int) (ticks / TICKS_PER_FORMER_NODE % former.size())));
         }
@@ -125,13 +125,7 @@ public final class FactExchange implements PeerTransport.Receiver {
     /** Calls those of the nodes that may lack this node's facts, or have not been called for long. */
     public synchronized void spread(Set<String> addresses) {
         contacts = addresses;
-        for (String address : schedule.due(addresses, store.encoded().digest())) {
-            compare(address).thenAccept(answered -> ended(address, answered));
-        }
-    }
-
-    private synchronized void ended(String address, boolean answered) {
-        schedule.ended(address, answered);
+        spread.round(ticks, addresses, store.encoded().digest(), this::compare);
     }
 
     /** Returns the addresses at which the last call has failed. */

@@ -252,14 +252,14 @@ class AddressExchangeTest {
 
     @Test
     void aSilentAddressIsCalledLessAndLessOften() {
-        ExchangeSchedule schedule = new ExchangeSchedule();
+        Spread<String> spread = new Spread<>(AddressExchange.RETRY_TICKS, AddressExchange.REFRESH_TICKS);
         List<Integer> calls = new ArrayList<>();
         for (int tick = 0; tick < 60; tick++) {
-            for (String address : schedule.due(Set.of("a:1"), 0)) {
-                calls.add(tick);
-                schedule.ended(address, tick > 20);
-            }
-            schedule.tick();
+            int now = tick;
+            spread.round(now, Set.of("a:1"), 0, address -> {
+                calls.add(now);
+                return CompletableFuture.completedFuture(now > 20);
+            });
         }
         assertThat(calls).containsExactly(0, 1, 3, 7, 15, 23, 53);
     }
