@@ -7,20 +7,18 @@ import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.PlacementOptions;
 import io.quorate.failover.backup.AbandonKind;
-import io.quorate.statemachine.cluster.metadata.ShardInfo;
-import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.failover.backup.ArchivedShard;
+import io.quorate.failover.backup.ArchivedShard.Choice;
+import io.quorate.failover.backup.ArchivedShard.Origin;
+import io.quorate.failover.backup.ArchivedShard.Outcome;
+import io.quorate.failover.backup.BackupException;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.ship.ArchiveRestore;
 import io.quorate.statemachine.cluster.ship.RestorePoint;
-import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.FileImport;
 import io.quorate.statemachine.node.RestoreProgress;
-import io.quorate.statemachine.node.ShardRestore;
-import io.quorate.statemachine.node.ShardRestore.Restored;
-import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.archive.Archive;
-import io.quorate.wal.archive.ArchiveManifest;
 import io.quorate.wal.archive.SnapshotFile;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.log.Lsn;
@@ -31,10 +29,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -148,32 +148,23 @@ public final class RestoreCommand extends OnObjects implements Callable<Integer>
             description = "Accept what a restore has left out of SHARD, so that the status no longer reports it.")
     private boolean acknowledge;
 
-    private List<String> warnings = List.of();
-    private List<String> shortfalls = List.of();
-
     @Override
     public Integer call() {
-        run();
-        return (shortfalls.isEmpty() || pause ? ExitCode.OK : ExitCode.PARTLY).status();
-    }
-
-    private void run() {
         cluster().tls(); // wrong options are named before anything is read
         engine.consensus();
         if (abort) {
             abort();
-            return;
+            return ExitCode.OK.status();
         }
         if (acknowledge) {
             acknowledge();
-            return;
+            return ExitCode.OK.status();
         }
         if ((pause || accept) && (place == null || files != null)) {
             throw new CommandFailure(ExitCode.USAGE, "--pause and --accept go with --archive");
         }
         if (files != null || application != null || applyVersion != null) {
-            print(restoreFiles());
-            return;
+            return print(restoreFiles());
         }
         if ((place == null) == (snapshot == null)) {
             throw new CommandFailure(ExitCode.USAGE, "say what to restore: either --archive or --snapshot");
@@ -182,10 +173,10 @@ public final class RestoreCommand extends OnObjects implements Callable<Integer>
             throw new CommandFailure(
                     ExitCode.USAGE, "a snapshot is of one entry: --to-lsn and --to-time go with --archive");
         }
-        Restored done = snapshot == null
+        Outcome done = snapshot == null
                 ? restoreArchive(archive.locateArchive(place, output()))
                 : objects(snapshot.shard(), this::restoreSnapshot);
-        print(done);
+        return print(done);
     }
 
     private void requireAlone(String option) {
@@ -247,7 +238,7 @@ public final class RestoreCommand extends OnObjects implements Callable<Integer>
         return words;
     }
 
-    private Restored restoreFiles() {
+    private Outcome restoreFiles() {
         if (files != null && (files.toString().isEmpty() || !Files.isDirectory(files))) {
             throw new CommandFailure(ExitCode.USAGE, "--files: '" + files + "' is not a directory");
         }
@@ -266,7 +257,7 @@ public final class RestoreCommand extends OnObjects implements Callable<Integer>
                     application,
                     applyVersion == null ? 1 : applyVersion,
                     files,
-                    from -> restore(from, Optional.empty(), ArchiveRestore.Until.END));
+                    from -> restoreWhole(new Origin.Imported(), from));
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
         } catch (IOException e) {
@@ -274,35 +265,36 @@ public final class RestoreCommand extends OnObjects implements Callable<Integer>
         }
     }
 
-    private void print(Restored done) {
+    private int print(Outcome done) {
         printResult(
                 Map.of(
                         "shard",
                         shard(),
                         "restored",
-                        done.last().value(),
+                        done.restored().last().value(),
                         "lsn",
-                        done.first().value(),
+                        done.restored().first().value(),
                         "complete",
-                        shortfalls.isEmpty() && !pause,
+                        !done.mayLackWrites() && !pause,
                         "warnings",
-                        warnings),
-                "shard " + shard() + " is restored up to entry " + done.last()
+                        done.warnings()),
+                "shard " + shard() + " is restored up to entry " + done.restored().last()
                         + (pause ? ", and waits for --resume" : ", and takes writes"));
+        return (done.mayLackWrites() && !pause ? ExitCode.PARTLY : ExitCode.OK).status();
     }
 
-    private Restored restoreSnapshot(StripedStore store) throws IOException {
+    private Outcome restoreSnapshot(StripedStore store) throws IOException {
         try (BlockFile file = store.open(find(store, snapshot.name()))) {
             Archive from = SnapshotFile.find(file)
                     .orElseThrow(() -> new CommandFailure(
                             ExitCode.REFUSED,
                             "file " + snapshot.name()
                                     + " is no snapshot, or one of a newer build; 'quorate raid snapshot' writes one"));
-            return restore(from, Optional.empty(), ArchiveRestore.Until.END);
+            return restoreWhole(new Origin.Snapshot(snapshot.shard()), from);
         }
     }
 
-    private Restored restoreArchive(String found) {
+    private Outcome restoreArchive(String found) {
         RestorePoint point;
         try {
             point = RestorePoint.of(archive.open(found), Optional.ofNullable(lsn), Optional.ofNullable(time));
@@ -311,68 +303,43 @@ public final class RestoreCommand extends OnObjects implements Callable<Integer>
         } catch (IOException e) {
             throw ArchiveOptions.failure(e);
         }
-        shortfalls = Stream.concat(
-                        point.shortfalls().stream(),
-                        Stream.of("the outcomes of its entries are not checked, so acknowledged writes may be missing")
-                                .filter(any -> accept))
-                .toList();
-        return restore(point.source(), Optional.of(ArchiveOptions.forNodes(found)), point.until());
+        return restore(new Origin.Archived(ArchiveOptions.forNodes(found)), point);
     }
 
-    private Restored restore(Archive from, Optional<String> forNodes, ArchiveRestore.Until until) {
-        boolean exists = withAdmin(this::exists);
-        if (exists && !resume && snapshot != null && snapshot.shard().equals(shard())) {
-            throw new CommandFailure(
-                    ExitCode.REFUSED,
-                    "shard " + shard() + " exists: choose another name; removing it would destroy the snapshot");
-        }
-        if (exists && !resume) {
-            throw new CommandFailure(
-                    ExitCode.REFUSED,
-                    "shard " + shard()
-                            + " exists: choose another name, or remove it; --resume goes on with one that an earlier restore left"
-                            + " incomplete");
-        }
-        warnings = files == null
-                ? Stream.concat(omissions(from.manifest()).stream(), shortfalls.stream())
-                        .toList()
-                : List.of();
-        return withAdmin(admin -> {
-            ShardRestore restore = new ShardRestore(admin, from, forNodes, until, progress(from, until));
-            restore = accept ? restore.acceptingOutcomes() : restore;
-            return restore(independent ? restore.independent() : restore, from.manifest());
+    private Outcome restoreWhole(Origin origin, Archive from) {
+        return restore(origin, new RestorePoint(from, ArchiveRestore.Until.END, List.of()));
+    }
+
+    private Outcome restore(Origin origin, RestorePoint point) {
+        Set<Choice> choices = EnumSet.allOf(Choice.class);
+        choices.removeIf(choice -> !switch (choice) {
+            case RESUME -> resume;
+            case PAUSE -> pause;
+            case ACCEPT -> accept;
+            case INDEPENDENT -> independent;
         });
-    }
-
-    /** An archive or a snapshot does not record what else its shard had, so these hold for every restore. */
-    private List<String> omissions(ArchiveManifest manifest) {
-        String source = snapshot == null ? "the archive" : "the snapshot";
-        return List.of(
-                source + " carries over none of the standbys, slots and striped files of shard " + manifest.shard()
-                        + ", nor its arbiter, its tiering policy or its cluster's backup schedule; set up again those that it had",
-                "shard " + shard() + " is not archived; run 'quorate archive start' with a new place if it should be");
-    }
-
-    private void warnOfOriginal(ShardRestore restore, ArchiveManifest manifest) {
-        warn(restore.warning()
-                .orElse((snapshot == null ? "the archive" : "the snapshot")
-                        + " does not tell whether the original shard " + manifest.shard()
-                        + " still takes writes, or a standby has taken its place, and this restore stops neither; check"
-                        + " both before you move its clients"));
-    }
-
-    private void warn(String warning) {
-        warnings = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
-        output().note("warning: " + warning);
-    }
-
-    private boolean exists(ClusterAdmin admin) {
-        for (ShardInfo record : admin.typed().shards()) {
-            if (record.descriptor().shard().equals(shard())) {
-                return true;
+        return withAdmin(admin -> {
+            try {
+                return new ArchivedShard(
+                                admin,
+                                new ArchivedShard.Source(origin, point, source()),
+                                new ArchivedShard.Target(
+                                        shard(), placement.nodes(), placement.replicas(), engine.consensus()),
+                                choices,
+                                progress(point.source(), point.until()),
+                                warning -> output().note("warning: " + warning))
+                        .restore();
+            } catch (BackupException e) { // The message may name an application's exception, which its author needs.
+                boolean refused = e.reason() == BackupException.Reason.REFUSED;
+                throw new CommandFailure(refused ? ExitCode.REFUSED : ExitCode.FAILED, e.getMessage(), e);
+            } catch (AdminException e) {
+                throw switch (e.kind()) {
+                    case RESTORE_FENCED -> new CommandFailure(ExitCode.PARTLY, e.getMessage(), e);
+                    case COMPLETE -> new CommandFailure(ExitCode.REFUSED, e.getMessage(), e);
+                    default -> e;
+                };
             }
-        }
-        return false;
+        });
     }
 
     private ArchiveRestore.Progress progress(Archive from, ArchiveRestore.Until until) {
@@ -384,44 +351,5 @@ public final class RestoreCommand extends OnObjects implements Callable<Integer>
                 output().progress(bytes / 1_000_000 + " MB read, restored up to entry " + applied + " of " + end);
             }
         };
-    }
-
-    private Restored restore(ShardRestore restore, ArchiveManifest manifest) {
-        ShardRecord reserved =
-                restore.reserve(shard(), placement.nodes(), placement.replicas(), engine.consensus(), source());
-        try {
-            restore.load(reserved);
-        } catch (IOException e) {
-            throw brokeOff(
-                    e,
-                    restore.releaseIfRefused(reserved, e)
-                            ? "was not created, and its name is free"
-                            : "is not complete, and takes no writes: repeat this with --resume, or remove it");
-        }
-        warnings.forEach(warning -> output().note("warning: " + warning));
-        try {
-            if (pause) {
-                Lsn last = restore.pause(reserved);
-                return new Restored(last, last);
-            }
-            Restored done = restore.open(reserved);
-            if (files == null) {
-                warnOfOriginal(restore, manifest);
-                restore.warningOfMessages(shard()).ifPresent(this::warn);
-            }
-            return done;
-        } catch (IOException | AdminException e) {
-            if (e instanceof AdminException held && held.error().equals(LineageOperations.RESTORE_FENCED)) {
-                throw new CommandFailure(ExitCode.PARTLY, e.getMessage(), e);
-            }
-            if (e instanceof AdminException refusal && refusal.error().equals(ShardRestore.COMPLETE)) {
-                throw new CommandFailure(ExitCode.REFUSED, e.getMessage(), e);
-            }
-            throw brokeOff(e, "is there, and may or may not take writes: repeat this with --resume, or look at it");
-        }
-    }
-
-    private CommandFailure brokeOff(Exception cause, String then) {
-        return new CommandFailure(ExitCode.FAILED, cause.getMessage() + "; shard " + shard() + " " + then, cause);
     }
 }

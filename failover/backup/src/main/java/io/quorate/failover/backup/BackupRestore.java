@@ -33,7 +33,6 @@ import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.ship.LogLife;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Restores a backup. It first checks the cluster and reads the whole backup, and only then changes anything. */
-final class BackupRestore {
+final class BackupRestore implements RestoreSource<BackupResult> {
     private static final int ORIGINAL_NODES_ASKED = 3;
 
     private final ClusterAdmin admin;
@@ -67,7 +66,8 @@ final class BackupRestore {
      * Holds the backup, checks the cluster and changes nothing there. Returns the steps that earlier runs have left, in their order. The hold
      * outlasts a failure after the first change, because the restore must then be repeated.
      */
-    List<Step> plan() {
+    @Override
+    public Plan plan() {
         List<SavedShard> chosen = scope.shards();
         if (admin.cluster().isEmpty()) {
             calls.nodes(calls.deadline()); // The first answer names the cluster.
@@ -78,17 +78,14 @@ final class BackupRestore {
                 admin.cluster().orElseThrow(),
                 chosen.stream().map(SavedShard::name).toList());
         Runnable giveUp = take(hold) ? () -> {} : hold::release;
-        List<Step> steps;
         try {
-            steps = stepsFor(chosen, giveUp);
+            return planFor(chosen, giveUp, hold::release);
         } catch (AdminException | BackupException e) {
             if (!(e instanceof AdminException failure && Attempts.mayPass(failure))) {
                 giveUp.run();
             }
             throw e;
         }
-        steps.add(hold::release);
-        return steps;
     }
 
     /** Returns whether an earlier attempt had the hold. */
@@ -105,7 +102,7 @@ final class BackupRestore {
         }
     }
 
-    private List<Step> stepsFor(List<SavedShard> chosen, Runnable giveUp) {
+    private Plan planFor(List<SavedShard> chosen, Runnable giveUp, Step release) {
         UUID id = scope.markId();
         List<Mark> allMarks =
                 calls.onMetadata(BackupOps.MARKS, AdminOperation.EMPTY).marks();
@@ -133,47 +130,48 @@ final class BackupRestore {
                     new RestoredProtection(admin, saved, report, scope, replacesOriginal));
             if (shard.plan(
                     Optional.ofNullable(existing.get(saved.name())),
-                    Optional.ofNullable(marks.get(saved.name())),
-                    options.files())) {
+                    Optional.ofNullable(marks.get(saved.name())))) {
                 shards.add(shard);
             }
         }
         checkRoom(shards, existing.keySet());
-        List<Step> steps = new ArrayList<>();
-        steps.add(() -> verify(shards, giveUp));
+        List<Step> before = new ArrayList<>();
+        before.add(() -> verify(shards, giveUp));
         if (shards.stream()
                 .anyMatch(shard -> !existing.containsKey(shard.saved().name()))) {
-            steps.add(() -> target.nodes().forEach(this::checkNode)); // Placement could choose any of them.
+            before.add(() -> target.nodes().forEach(this::checkNode)); // Placement could choose any of them.
         }
         // From this mark on, the status reports the restore.
-        shards.stream().findFirst().ifPresent(first -> steps.add(first::announce));
+        shards.stream().findFirst().ifPresent(first -> before.add(first::announce));
         if (withSettings) {
-            steps.add(() -> settings.restoreZones(target.nodes()));
+            before.add(() -> settings.restoreZones(target.nodes()));
         }
-        steps.add(() -> restoreLineage(existing.keySet()));
-        steps.add(() -> settings.noteSchedule(backup.place().toString(), replacesOriginal));
-        steps.addAll(stateSteps(shards));
+        before.add(() -> restoreLineage(existing.keySet()));
+        before.add(() -> settings.noteSchedule(backup.place().toString(), replacesOriginal));
+
+        List<Step> after = new ArrayList<>();
         if (withSettings) {
             UUID group = existing.get(ShardId.METADATA).descriptor().chunkGroupId();
-            steps.add(settings::restoreRoutes);
-            steps.add(settings::restoreFailover);
-            steps.add(() -> calls.onMetadata(BackupOps.MARK, new Mark(ShardId.METADATA, id, group, Stage.FINISHED, 0)));
+            after.add(settings::restoreRoutes);
+            after.add(settings::restoreFailover);
+            after.add(() -> calls.onMetadata(BackupOps.MARK, new Mark(ShardId.METADATA, id, group, Stage.FINISHED, 0)));
         }
         for (RestoredShard shard : shards) {
-            steps.add(shard::configure);
-            steps.add(() -> shard.finish(options.files()));
+            after.add(shard::configure);
+            after.add(shard::finish);
         }
         if (options.name().isEmpty()) { // A copy under another name is in no route.
-            steps.add(() ->
+            after.add(() ->
                     RestoredMessages.warning(calls, withoutTheirRoutes(chosen)).ifPresent(report::warn));
         }
         if (!scope.isWhole()) {
-            steps.add(() -> settings.reportOmitted(scope.omittedRoutes(), !scope.isCopy()));
+            after.add(() -> settings.reportOmitted(scope.omittedRoutes(), !scope.isCopy()));
         }
         if (!backup.manifest().cluster().equals(admin.cluster().orElseThrow())) {
-            steps.add(this::warnOfOriginal);
+            after.add(this::warnOfOriginal);
         }
-        return steps;
+        after.add(release);
+        return new Plan(before, shards, after);
     }
 
     /** Returns the primaries that may have messages, unless the verification has judged their whole route. */
@@ -254,7 +252,8 @@ final class BackupRestore {
     }
 
     /** Returns the outcome, which includes the shards that an earlier run has restored. */
-    BackupResult result() {
+    @Override
+    public BackupResult result() {
         return report.result(backup, scope.shards());
     }
 
@@ -341,6 +340,11 @@ final class BackupRestore {
         }
     }
 
+    @Override
+    public String describe(IOException failure) {
+        return unfinished(failure);
+    }
+
     static String unfinished(IOException cause) {
         return DiskErrors.describe(cause)
                 + "; the restore is unfinished, so repeat this command; if newer backups exist by then, name this one with --number";
@@ -364,20 +368,5 @@ final class BackupRestore {
                     "a restore needs all nodes, so start or remove " + node.node() + ": " + e.getMessage(),
                     e);
         }
-    }
-
-    /**
-     * Each shard elects its leader while the next ones are loaded, and none is promoted before all are loaded. Gossip shards come
-     * last, because they take writes as soon as they are loaded.
-     */
-    private List<Step> stateSteps(List<RestoredShard> shards) {
-        List<Step> steps = new ArrayList<>();
-        shards.forEach(shard -> steps.add(shard::reserve));
-        shards.stream()
-                .sorted(Comparator.comparing(
-                        shard -> shard.saved().descriptor().consensus().isMultiMaster()))
-                .forEach(shard -> steps.add(() -> shard.load(options.nodesMayRead())));
-        shards.forEach(shard -> steps.add(() -> shard.open(options.files())));
-        return steps;
     }
 }

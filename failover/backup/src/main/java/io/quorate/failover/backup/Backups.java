@@ -1,7 +1,6 @@
 package io.quorate.failover.backup;
 
 import io.quorate.failover.backup.BackupException.Reason;
-import io.quorate.failover.procedure.LocalRun;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.api.Internal;
@@ -130,19 +129,9 @@ public final class Backups {
     }
 
     static BackupResult restore(ClusterAdmin admin, StoredBackup backup, RestoreOptions options, BackupReport report) {
-        BackupRestore restore = new BackupRestore(admin, backup, options, report);
         RestoreAbort abort = new RestoreAbort(
                 NodeModules.calls(admin), RestoreScope.of(backup, options).markId(), options.shards());
-        LocalRun.run(new RestoreProcedure(() -> restore, abort, () -> {}, Backups::take), line -> {});
-        return restore.result();
-    }
-
-    private static void take(BackupSteps.Step step) {
-        try {
-            step.run();
-        } catch (IOException e) {
-            throw new BackupException(Reason.FAILED, BackupRestore.unfinished(e), e);
-        }
+        return RestoreProcedure.run(new BackupRestore(admin, backup, options, report), abort);
     }
 
     StoredBackup open(Optional<Integer> number, BackupReport report) {

@@ -1,7 +1,6 @@
 package io.quorate.failover.backup;
 
 import io.quorate.failover.procedure.NextStep;
-import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -75,7 +74,7 @@ final class RestoreAbort {
         this.chosen = chosen;
     }
 
-    NextStep<Result> next() {
+    <R> NextStep<R> next() {
         Survey survey = Survey.of(
                 backup,
                 chosen,

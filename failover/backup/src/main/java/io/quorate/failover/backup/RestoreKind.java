@@ -123,14 +123,16 @@ public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
 
     @Override
     public Procedure<Result> open(Arguments arguments, Submission request, Connections connections) {
-        return new RestoreProcedure(
-                () -> restore(arguments, connections),
-                new RestoreAbort(
-                        NodeModules.calls(connections.here()),
-                        RestoreScope.markId(arguments.backup(), arguments.copied()),
-                        arguments.shards()),
-                () -> release(arguments.holdOf(connections.here().cluster().orElseThrow()), connections),
-                step -> BackupSteps.run(step, BackupRestore::unfinished));
+        return new RestoreProcedure<>(
+                        () -> restore(arguments, connections),
+                        new RestoreAbort(
+                                NodeModules.calls(connections.here()),
+                                RestoreScope.markId(arguments.backup(), arguments.copied()),
+                                arguments.shards()),
+                        () -> release(
+                                arguments.holdOf(connections.here().cluster().orElseThrow()), connections),
+                        step -> BackupSteps.run(step, BackupRestore::unfinished))
+                .map(result -> BackupSteps.resultOf(result, "restored"));
     }
 
     /** Returns whether this node has ended a hold. An abort must end even if the place hangs, so it waits only briefly. */

@@ -42,8 +42,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.LongConsumer;
 
-/** The steps that restore one shard, in their order. Each does nothing if the shard's {@link Mark} shows that it was done. */
-final class RestoredShard {
+/** The steps that restore one shard of a backup, in their order. Each does nothing if the shard's {@link Mark} shows that it was done. */
+final class RestoredShard implements RestoreSource.Shard {
     /** Members read their checkpoints again when they open them, and are waited for as if at 10 MB/s. */
     private static final long NANOS_PER_BYTE = 100;
 
@@ -90,7 +90,7 @@ final class RestoredShard {
      * @param earlier the progress of an earlier restore of this backup
      * @return false if nothing is left to do
      */
-    boolean plan(Optional<ShardRecord> existing, Optional<Mark> earlier, boolean files) {
+    boolean plan(Optional<ShardRecord> existing, Optional<Mark> earlier) {
         if (existing.isPresent()) {
             record = existing.get();
             mark = continued(earlier.filter(this::isOfRecord).orElseThrow(this::exists));
@@ -98,7 +98,7 @@ final class RestoredShard {
         } else if (!planCreation(earlier.isPresent())) {
             return false;
         }
-        boolean needsFiles = files && mark.files() < saved.files().size();
+        boolean needsFiles = scope.options().files() && mark.files() < saved.files().size();
         if (needsFiles && target.fit(saved.files().get(0).form()).isEmpty()) {
             throw new BackupException(
                     BackupException.Reason.REFUSED,
@@ -236,7 +236,8 @@ final class RestoredShard {
     }
 
     /** The mark comes first, so that a repeated restore recognizes the shard. */
-    void reserve() {
+    @Override
+    public void reserve() {
         if (mark.stage() == Stage.PLANNED) {
             store(mark);
             record = new ShardCreation(calls, report::progress).reserve(request, calls.deadline());
@@ -247,11 +248,13 @@ final class RestoredShard {
         }
     }
 
-    void load(boolean nodesMayRead) throws IOException {
+    @Override
+    public void load() throws IOException {
         if (record.awaitsState()) {
             SavedState state = saved.state().orElseThrow();
             report.progress("loading shard " + name, state.sizeBytes());
-            Optional<String> place = backup.placeOf(state).filter(found -> nodesMayRead);
+            Optional<String> place =
+                    backup.placeOf(state).filter(found -> scope.options().nodesMayRead());
             try {
                 restoreOf(place).load(record);
             } catch (IOException e) {
@@ -277,7 +280,13 @@ final class RestoredShard {
                 (lsn, bytes) -> progress.accept(bytes));
     }
 
-    void open(boolean withFiles) throws IOException {
+    @Override
+    public boolean opensByItself() {
+        return saved.descriptor().consensus().isMultiMaster();
+    }
+
+    @Override
+    public void open() throws IOException {
         if (mark.stage() != Stage.PLANNED) {
             return;
         }
@@ -285,7 +294,7 @@ final class RestoredShard {
         awaitMembers();
         protection.separateFrom(backup.manifest());
         protection.carryLosses(backup.manifest().cluster());
-        if (withFiles && !saved.files().isEmpty()) {
+        if (scope.options().files() && !saved.files().isEmpty()) {
             reportMissingFiles();
         }
         if (saved.state().isEmpty()) {
@@ -403,10 +412,10 @@ final class RestoredShard {
         return fitted;
     }
 
-    void finish(boolean withFiles) throws IOException {
+    void finish() throws IOException {
         List<SavedFile> files =
                 saved.files().subList(mark.files(), saved.files().size());
-        if (files.isEmpty() || !withFiles) {
+        if (files.isEmpty() || !scope.options().files()) {
             end();
             return;
         }

@@ -54,9 +54,6 @@ import java.util.stream.Stream;
  * one founds nothing. Blocking; failures of the cluster are {@link AdminException}s.
  */
 public final class ShardRestore {
-    /** Name of the error where an earlier restore has ended. */
-    public static final String COMPLETE = "COMPLETE";
-
     /** Founders read their checkpoints once more, and are waited for as if at 10 MB/s. */
     private static final long NANOS_PER_BYTE = 100;
 
@@ -385,7 +382,7 @@ public final class ShardRestore {
      * has left out is sent through consensus.
      *
      * @throws IOException if it has more than was asked for
-     * @throws AdminException {@link #COMPLETE} if it takes writes already, or {@code RESTORE_FENCED} if it stays a standby, because a standby of
+     * @throws AdminException {@code COMPLETE} if it takes writes already, or {@code RESTORE_FENCED} if it stays a standby, because a standby of
      *     its original was promoted or may be
      */
     public Restored open(ShardRecord reserved) throws IOException {
@@ -435,7 +432,7 @@ public final class ShardRestore {
                 deadline, "leader of shard " + shard.shard(), () -> ClusterCalls.ready(calls.locateLeader(shard)));
         if (leader.life().orElse(0) > 0 && !leader.isStandby()) {
             throw new AdminException(
-                    COMPLETE,
+                    AdminError.COMPLETE,
                     "shard " + shard.shard() + " is complete and takes writes: there is nothing to go on with");
         }
         List<String> addresses = leader.peers().stream().map(Peer::address).toList();
