@@ -60,8 +60,8 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
-    <!-- docs/internals/ratis.md says why 3.3.1 is not yet supported. -->
-    <ratis.version>3.3.0</ratis.version>
+    <!-- docs/internals/ratis.md says what to check before this changes. -->
+    <ratis.version>3.3.1</ratis.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>

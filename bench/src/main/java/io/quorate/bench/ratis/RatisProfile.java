@@ -8,8 +8,8 @@ import org.apache.ratis.util.TimeDuration;
 
 /** Server settings of bare Ratis. In both, every acknowledged entry was fsynced by a majority. */
 public enum RatisProfile {
-    /** As Ratis 3.3.0 comes. */
-    DEFAULTS("Ratis 3.3.0, no-op state machine, its defaults") {
+    /** As Ratis 3.3.1 comes. */
+    DEFAULTS("Ratis 3.3.1, no-op state machine, its defaults") {
         @Override
         void apply(RaftProperties properties) {
             // Nothing: that is the point.
@@ -18,7 +18,7 @@ public enum RatisProfile {
 
     /** What was found to make small writes faster without giving up durability. */
     TUNED(
-            "Ratis 3.3.0, no-op state machine, compose off, log-metadata off, preallocation 4 KB, appender wait 0, read lock off") {
+            "Ratis 3.3.1, no-op state machine, compose off, log-metadata off, preallocation 4 KB, appender wait 0, read lock off") {
         @Override
         void apply(RaftProperties properties) {
             RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ratis must call the state machine even if it cannot write a configuration, because only that call detects the failure. */
+/** Ratis only logs why it cannot write a configuration, and closes the division from the apply thread. */
 @Tag("integration")
 @RaftOnly("obstructs a file of Ratis")
 class UnwritableConfigurationTest {
@@ -47,7 +47,7 @@ class UnwritableConfigurationTest {
 
             StripedCluster.patiently("the follower reports the failure")
                     .untilAsserted(() -> assertThat(victim.status().health())
-                            .hasValueSatisfying(problem -> assertThat(problem).contains("the configuration of index")));
+                            .hasValueSatisfying(problem -> assertThat(problem).contains("the configuration of index", "raft-meta.conf.tmp")));
         }
     }
 }

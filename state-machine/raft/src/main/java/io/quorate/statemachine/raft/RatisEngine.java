@@ -52,6 +52,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -235,6 +236,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
 
     private void eachSecond() {
         all().forEach(RatisGroup::adaptDivision);
+        groups.releaseFailedUpdaters();
         if (server.getLifeCycleState() == LifeCycle.State.RUNNING) {
             crowd.setGroups(all().count());
         }
@@ -460,9 +462,13 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         Set<Peer> others = host.otherPeers();
         List<Runnable> closings =
                 all().map(group -> (Runnable) () -> group.closeDivision(absent)).toList();
+        CompletableFuture<Void> closed = ClosingGroups.begin(host.threads(), closings);
         try {
             ClosingGroups.await(
-                    ClosingGroups.begin(host.threads(), closings)::isDone,
+                    () -> {
+                        groups.releaseFailedUpdaters();
+                        return closed.isDone();
+                    },
                     ClosingGroups.PATIENCE,
                     "some group of " + host.self());
         } catch (IOException e) {

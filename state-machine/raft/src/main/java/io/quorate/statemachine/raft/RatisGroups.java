@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.raft.compat.AbsentReplicas;
+import io.quorate.statemachine.raft.compat.FailedUpdater;
 import io.quorate.statemachine.raft.group.LocalCalls;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.shard.lifecycle.ClosingGroups;
@@ -8,6 +9,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ThreadOwner;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -45,9 +47,27 @@ final class RatisGroups {
                 ? RaftGroup.valueOf(
                         group, shard.peers().stream().map(RaftView::toRaftPeer).toList())
                 : RaftGroup.valueOf(group);
-        await(server.get()
+        boolean wasOpen = isOpen(shard.groupId());
+        CompletableFuture<RaftClientReply> added = server.get()
                 .groupManagementAsync(GroupManagementRequest.newAdd(
-                        calls.clientId(), server.get().getId(), calls.nextCallId(), members, format)));
+                        calls.clientId(), server.get().getId(), calls.nextCallId(), members, format));
+        // Ratis writes the members before it calls the state machine. If that fails, it forgets the division, but keeps
+        // its directory locked.
+        Optional<RaftServer.Division> starting = wasOpen ? Optional.empty() : find(group);
+        try {
+            await(added);
+        } catch (IOException e) {
+            starting.ifPresent(RaftServer.Division::close);
+            throw e;
+        }
+    }
+
+    private Optional<RaftServer.Division> find(RaftGroupId group) {
+        try {
+            return Optional.of(server.get().getDivision(group));
+        } catch (IOException notCreated) {
+            return Optional.empty();
+        }
     }
 
     /**
@@ -71,7 +91,10 @@ final class RatisGroups {
             // not by the request below: it forgets the group, whose directory is in use until it is closed
             ClosingGroups.begin(threads, List.of(() -> absent.close(RaftGroupId.valueOf(group), division::close)));
             ClosingGroups.await(
-                    () -> division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED,
+                    () -> {
+                        FailedUpdater.release(division);
+                        return division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED;
+                    },
                     ClosingGroups.PATIENCE,
                     "Raft group " + group);
             await(server.get()
@@ -83,6 +106,11 @@ final class RatisGroups {
                             false,
                             false)));
         }
+    }
+
+    /** As {@link FailedUpdater#release}, for all groups. */
+    void releaseFailedUpdaters() {
+        server.get().getGroupIds().forEach(group -> find(group).ifPresent(FailedUpdater::release));
     }
 
     private boolean isOpen(UUID group) {

@@ -208,7 +208,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
 
     /**
      * Out as an observer, and in as a voter with the log that it has. In one change the joint configuration would name it in both roles, and
-     * nobody whose log ends with that can ever lead: {@code LeaderStateImpl} (3.3.0) fails at its second sender to the same peer.
+     * nobody whose log ends with that can ever lead: {@code LeaderStateImpl} (3.3.1) fails at its second sender to the same peer.
      */
     private CompletableFuture<Void> promote(RaftConfiguration now, Peer voter, Duration timeout) {
         if (!promoting.compareAndSet(false, true)) {
@@ -360,7 +360,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
 
     /**
      * Ratis refused an append, or a change of members, since it hands leadership over. Where nobody hands anything over it would do so
-     * for as long as this replica leads: {@code TransferLeadership.start} (3.3.0) answers a transfer that fails at once, and does not
+     * for as long as this replica leads: {@code TransferLeadership.start} (3.3.1) answers a transfer that fails at once, and does not
      * take the request back. So it resigns: whoever leads next, were it this replica again, is free of it.
      */
     void refusedAsSteppingDown() {

@@ -70,6 +70,9 @@ class RatisStateMachineAdapter extends BaseStateMachine {
     private volatile boolean snapshotsOnStop;
     private Optional<CheckpointFetch> fetch = Optional.empty();
 
+    /** The last entry that Ratis has brought, whether or not it was applied. Owned by the updater thread. */
+    private long lastIndex = RaftLog.INVALID_LOG_INDEX;
+
     RatisStateMachineAdapter(ReplicaDriver driver, RaftSync sync) {
         this.driver = driver;
         this.state = driver.state();
@@ -143,6 +146,7 @@ class RatisStateMachineAdapter extends BaseStateMachine {
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
+        lastIndex = entry.getIndex();
         if (entry.getIndex() <= state.position().index()) {
             return DONE;
         }
@@ -226,6 +230,7 @@ class RatisStateMachineAdapter extends BaseStateMachine {
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
+        lastIndex = index;
         driver.pass(term, index);
     }
 
@@ -370,6 +375,13 @@ class RatisStateMachineAdapter extends BaseStateMachine {
     /** Also where Ratis' updater or log closes the division, which it tells nobody otherwise. */
     @Override
     public void close() throws IOException {
+        if (RatisThreads.isApplying() && !health.isClosing() && getLifeCycleState() == LifeCycle.State.RUNNING) {
+            try {
+                durability.stoppedAfter(lastIndex);
+            } catch (IOException e) {
+                log.warn("[{}] the entry after index {} cannot be read", name(), lastIndex, e);
+            }
+        }
         health.divisionClosed();
         if (durability != null) {
             durability.close(driver::flush);

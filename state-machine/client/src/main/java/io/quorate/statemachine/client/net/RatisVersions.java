@@ -10,7 +10,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 /** Finds the versions of the Ratis artifacts on the class path. It needs none of the server's, so that a client can use it. */
 public final class RatisVersions {
     /** The version that Quorate is built and tested with. */
-    public static final String SUPPORTED = "3.3.0";
+    public static final String SUPPORTED = "3.3.1";
 
     /** Ratis' root package, which shading may have relocated. */
     private static final String ROOT = RaftGroupId.class.getPackageName().replaceFirst("protocol$", "");

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Restarts the election timeout of a follower. Ratis does so at each request of the leader ({@code RaftServerImpl.updateLastRpcTime},
- * 3.3.0) and has no public way to it but such a request, which takes the group's lock, a message and a thread.
+ * 3.3.1) and has no public way to it but such a request, which takes the group's lock, a message and a thread.
  */
 public final class ElectionTimeout {
     private static final Logger log = LoggerFactory.getLogger(ElectionTimeout.class);

@@ -14,7 +14,7 @@ import org.apache.ratis.util.TimeDuration;
 
 /**
  * Keeps Ratis from taking this node's own pause for the silence of others. After a pause, its leader would step down for lack of answers
- * ({@code LeaderStateImpl.checkLeadership}, 3.3.0), and its follower would grant a pre-vote ({@code FollowerState.isCurrentLeaderValid}).
+ * ({@code LeaderStateImpl.checkLeadership}, 3.3.1), and its follower would grant a pre-vote ({@code FollowerState.isCurrentLeaderValid}).
  * Both judge while they hold the division's lock, and get the extended timeouts. Ratis reads the length of its sleeps without that lock,
  * and gets a {@link TimeoutRange} for its role. On a node with many groups, a follower first waits here for a permit.
  */

@@ -24,6 +24,7 @@ public final class RatisCompatibility {
                 Stream.of(
                                 RatisThreads.REQUIRED,
                                 UpdaterSignal.REQUIRED,
+                                FailedUpdater.REQUIRED,
                                 RatisRoles.REQUIRED,
                                 RatisDialer.REQUIRED,
                                 QuietSender.REQUIRED,

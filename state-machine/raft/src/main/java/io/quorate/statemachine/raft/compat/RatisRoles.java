@@ -22,7 +22,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Makes a replica listener or follower as its newest configuration says (Raft thesis, 4.1). Ratis 3.3.0
+ * Makes a replica listener or follower as its newest configuration says (Raft thesis, 4.1). Ratis 3.3.1
  * does not:
  *
  * <ul>

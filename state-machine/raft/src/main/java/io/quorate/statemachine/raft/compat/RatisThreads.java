@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What Ratis 3.3.0 does on a thread shows only in the thread's name. */
+/** What Ratis 3.3.1 does on a thread shows only in the thread's name. */
 public final class RatisThreads {
     /** Name of the thread of an election; those that ask for its votes have a further number. */
     private static final Pattern ELECTION = Pattern.compile("LeaderElection\\d+$");

@@ -6,7 +6,7 @@ import org.apache.ratis.util.AwaitForSignal;
 
 /**
  * What one of Ratis' threads waits for, without a gap: a signal that comes while that thread is still looking whether it must wait is
- * kept for it. With Ratis' own (3.3.0) it is lost, and the thread sleeps until the time it gave is over. For a single waiting thread;
+ * kept for it. With Ratis' own (3.3.1) it is lost, and the thread sleeps until the time it gave is over. For a single waiting thread;
  * anybody may signal.
  */
 public final class StickySignal extends AwaitForSignal {

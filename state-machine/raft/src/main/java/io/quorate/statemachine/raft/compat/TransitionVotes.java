@@ -15,7 +15,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Grants the votes that Ratis 3.3.0 withholds during a change of members. In Raft a server votes without consulting its configuration,
+ * Grants the votes that Ratis 3.3.1 withholds during a change of members. In Raft a server votes without consulting its configuration,
  * because the candidate may have a newer one (Raft thesis, 4.1). Ratis refuses if the replica is an observer, has not been admitted, or
  * does not know the candidate, so a shard whose leader fails while it adds a fourth voter would elect no other.
  *

@@ -4,10 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.MemoizedSupplier;
 
 /**
  * Lets Ratis' thread that applies the entries of a group sleep while there are none. It is told of each, and looks ten times a second
- * all the same ({@code StateMachineUpdater.waitForCommit}, 3.3.0): a hundred idle groups come to a thousand wake-ups a second, and under
+ * all the same ({@code StateMachineUpdater.waitForCommit}, 3.3.1): a hundred idle groups come to a thousand wake-ups a second, and under
  * load these threads stand in line before those that have something to do.
  *
  * <p>Ratis has no setting for it, so the signal that the thread waits for is replaced in its private field.
@@ -25,6 +26,11 @@ public final class UpdaterSignal {
     private static final Duration LOOK = Duration.ofSeconds(5);
 
     private UpdaterSignal() {}
+
+    /** Returns false for a division that has not been started so far, and whose updater must not be asked for. */
+    static boolean hasUpdater(RaftServer.Division division) {
+        return ((MemoizedSupplier<?>) UPDATER.get(STATE.get(division))).isInitialized();
+    }
 
     static Object updaterOf(RaftServer.Division division) {
         return ((Supplier<?>) UPDATER.get(STATE.get(division))).get();

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * the other. Thread-safe.
  *
  * <p>A pause leaves a trap behind: the election timeout ends a follower's role all the same ({@code RaftServerImpl.changeToCandidate},
- * 3.3.0), no election begins, and none does after the pause, since only a follower's timeout begins one. Unless another replica comes
+ * 3.3.1), no election begins, and none does after the pause, since only a follower's timeout begins one. Unless another replica comes
  * to lead, such a candidate waits for ever; it is opened anew.
  */
 public final class Candidacy {
@@ -104,7 +104,7 @@ public final class Candidacy {
 
     /**
      * Reopens a candidate whose election has ended with an exception, as when its vote cannot be stored on a full disk. Ratis begins no
-     * further one ({@code LeaderElection.runImpl}, 3.3.0). Call this about once a second.
+     * further one ({@code LeaderElection.runImpl}, 3.3.1). Call this about once a second.
      *
      * @param slowdown of this node
      */

@@ -134,7 +134,7 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * The timer of an earlier transfer ends the present one early in Ratis 3.3.0, although the successor may be a candidate by then. An
+     * The timer of an earlier transfer ends the present one early in Ratis 3.3.1, although the successor may be a candidate by then. An
      * append would make it lose, so they stay held back until this leader is deposed or the time is over.
      */
     private CompletableFuture<Void> failOnceDecided(long until, Throwable failure) {

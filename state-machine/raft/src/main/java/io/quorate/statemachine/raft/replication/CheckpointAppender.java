@@ -65,6 +65,20 @@ abstract class CheckpointAppender extends GrpcLogAppender implements Senders.Sen
         return due.orElse(null);
     }
 
+    /**
+     * Ratis omits the entry before a follower's next one if it believes that the follower's checkpoint ends there. It believes that of entry 0
+     * for every follower, which then refuses all entries. So a follower gets a checkpoint whenever that entry is gone.
+     */
+    @Override
+    public boolean shouldInstallSnapshot(boolean hasSnapshot) {
+        long next = getFollower().getNextIndex();
+        return super.shouldInstallSnapshot(hasSnapshot)
+                || next > 0
+                        && next == getRaftLog().getStartIndex()
+                        && next < getRaftLog().getNextIndex()
+                        && getPrevious(next) == null;
+    }
+
     /** Offers a checkpoint that fits to a follower without room for the log. In the pause after a failed transfer, it is sent the log again. */
     private Optional<SnapshotInfo> inPlaceOfRefusedLog() {
         Optional<SnapshotInfo> fitting = stream()

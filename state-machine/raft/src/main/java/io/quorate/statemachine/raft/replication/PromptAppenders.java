@@ -413,7 +413,7 @@ public final class PromptAppenders implements RpcType {
         }
 
         /**
-         * Where a connection breaks, Ratis (3.3.0) sends again only what the follower lacks, and learns of a match by no heartbeat. An
+         * Where a connection breaks, Ratis (3.3.1) sends again only what the follower lacks, and learns of a match by no heartbeat. An
          * acknowledgement that is lost is so made up for only by that of a later entry; and behind the first of a term there is none until that is
          * committed.
          */

@@ -169,7 +169,7 @@ public final class Senders implements FollowerStreams {
 
     /**
      * To be called before and after members change. Ratis takes who came in as a listener, or whose sender was restarted, for a newcomer as long as this
-     * replica leads ({@code LeaderStateImpl.checkStaging}, 3.3.0). While the next one is brought up to date its answers would commit nothing,
+     * replica leads ({@code LeaderStateImpl.checkStaging}, 3.3.1). While the next one is brought up to date its answers would commit nothing,
      * it would be waited for, and if that change failed it would be sent nothing any more.
      */
     public void markMembersCaughtUp() {

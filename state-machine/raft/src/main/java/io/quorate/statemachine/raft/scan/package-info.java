@@ -2,7 +2,7 @@
  * Looks at the files of a Ratis group before Ratis opens them: cuts what a crash tore off unsynced, finishes what a crash
  * interrupted, and refuses everything else by name.
  *
- * <p>Why: Ratis 3.3.0 takes an early end of file for a torn tail, so that one flipped bit in a length near the end makes it drop
+ * <p>Why: Ratis 3.3.1 takes an early end of file for a torn tail, so that one flipped bit in a length near the end makes it drop
  * synced entries without a word; with preallocation it calls every torn tail a checksum error and does not start; it accepts a
  * closed segment that ends early if it is the last; and after a killed process it counts as flushed what was never fsynced.
  *

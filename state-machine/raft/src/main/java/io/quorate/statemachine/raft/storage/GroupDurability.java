@@ -17,10 +17,12 @@ import io.quorate.wal.engine.LogGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 
 /** All fsyncs that Ratis leaves out, of one group, for as long as it is open: see {@link io.quorate.statemachine.raft.sync}. */
@@ -146,6 +148,20 @@ public final class GroupDurability implements ApplyLedger {
         AppliedBound next = new AppliedBound(state, bound.boot(), index);
         next.write(current);
         bound = next;
+    }
+
+    /**
+     * Reports why the apply thread has ended, if it did so at a configuration. Must be called on that thread, while the log is open.
+     *
+     * @param lastIndex the last entry that Ratis has given to the state machine, or -1
+     */
+    public void stoppedAfter(long lastIndex) throws IOException {
+        RaftLog entries = division.getRaftLog();
+        long next = Math.max(lastIndex, entries.getSnapshotIndex()) + 1;
+        LogEntryProto entry = entries.isOpened() && next <= committedIndex() ? entries.get(next) : null;
+        if (entry != null && entry.hasConfigurationEntry()) {
+            group.stoppedAt(entry);
+        }
     }
 
     /**

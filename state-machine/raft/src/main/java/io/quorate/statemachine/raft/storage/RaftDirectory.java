@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public record RaftDirectory(Path root, int maxEntryBytes) {
     private static final Logger log = LoggerFactory.getLogger(RaftDirectory.class);
     private static final String HIDDEN = ".closed";
+    private static final String FIRST_MEMBERS = "raft-meta.bootstrap";
     private static final VoteRecord NO_VOTE = new VoteRecord(0, "");
 
     public Path of(UUID group) {
@@ -39,9 +40,13 @@ public record RaftDirectory(Path root, int maxEntryBytes) {
         return Files.isDirectory(of(group));
     }
 
-    /** As {@link GroupLogs#prepare}. */
+    /**
+     * As {@link GroupLogs#prepare}. It also deletes Ratis' record of the first members, which has no checksum, and which Ratis would prefer
+     * to a start without members. The replica's own file decides on those.
+     */
     public void scan(UUID group) throws IOException {
         GroupLogs.prepare(of(group), maxEntryBytes);
+        Files.deleteIfExists(of(group).resolve("current").resolve(FIRST_MEMBERS));
     }
 
     /** Makes a group durable that Ratis has just formatted. */

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets what leaders and candidates ask of one group pass one after the other, where Ratis 3.3.0 does not (read in its source). {@code
+ * Lets what leaders and candidates ask of one group pass one after the other, where Ratis 3.3.1 does not (read in its source). {@code
  * RaftServerImpl.appendEntriesAsync} checks the leader's term under the division's lock, gives that up, and then appends to the log.
  * A thread that is held up in between (it waits there for the end of an earlier role, too) appends for a leader that was one:
  *

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The checksummed copy of {@code raft-meta.conf}, which has none, in the same directory and replaced atomically. Ratis starts with
- * the configuration it was first given if it cannot parse that file, and with any that a flipped bit makes of it.
+ * The checksummed copy of {@code raft-meta.conf}, which has none, in the same directory and replaced atomically. Ratis does not start
+ * if it cannot parse that file, and starts with any configuration that a flipped bit makes of it.
  *
  * <pre>
  *   0  u32  magic "QCNF"    4  u16  version, 1    6  u16  reserved, 0    8  u32  n
@@ -29,16 +29,6 @@ public final class ConfigurationMirror {
     private static final int HEADER_BYTES = 12;
 
     private ConfigurationMirror() {}
-
-    /** Writes and deletes a small file. Ratis only logs why it could not write its own, so this finds out whether the disk is merely full. */
-    static void checkWritable(Path current) throws IOException {
-        Path probe = current.resolveSibling(FILE_NAME + ".probe");
-        try {
-            Files.write(probe, new byte[16 << 10]);
-        } finally {
-            Files.deleteIfExists(probe);
-        }
-    }
 
     /** Durable when it returns, and with it every earlier rename in the directory, such as that of {@code raft-meta.conf}. */
     static void write(Path current, ByteBuffer content, DirectorySync directorySync) throws IOException {

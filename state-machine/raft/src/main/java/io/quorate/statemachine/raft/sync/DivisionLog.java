@@ -43,6 +43,11 @@ public final class DivisionLog implements GroupLog {
         });
     }
 
+    @Override
+    public long configurationIndex() {
+        return division.get().map(open -> open.getRaftConf().getLogEntryIndex()).orElse(-1L);
+    }
+
     /** {@inheritDoc} The log thread, which alone ends a truncation, waits for no lock of the division. */
     @Override
     public boolean awaitTruncations() {

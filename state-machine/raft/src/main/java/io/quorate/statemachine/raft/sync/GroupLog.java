@@ -12,6 +12,9 @@ public interface GroupLog {
     /** The last entry that this peer has, in its log or behind a checkpoint; empty if it has none. */
     Optional<TermIndex> lastEntry();
 
+    /** Returns the index of the configuration that is in force, or -1. */
+    long configurationIndex();
+
     /** Waits, not for ever, until no truncation of the log is under way; false if it gave up. */
     boolean awaitTruncations();
 

@@ -4,6 +4,7 @@ import io.quorate.statemachine.raft.compat.RatisThreads;
 import io.quorate.wal.engine.CopyRoom;
 import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.util.AtomicFileOutputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * loss, in {@code raft-meta} and in the {@link VoteMirror}. As long as nothing has changed, which is nearly always, a call
  * compares two references and does no I/O.
  *
- * <p>The mirror also closes a race of Ratis 3.3.0 (read in its source). {@code LeaderElection} synchronizes on a wrapper of its
+ * <p>The mirror also closes a race of Ratis 3.3.1 (read in its source). {@code LeaderElection} synchronizes on a wrapper of its
  * own instead of the division, so that {@code ServerState.initElection} raises the term, votes for itself and writes {@code
  * raft-meta} beside a vote or append request that runs under the division's lock. Then a reply can carry a term that is not
  * written yet, and a slow write of (T, self) can end after the write of a vote in T+1 and replace it on disk. The mirror never
@@ -243,8 +245,8 @@ public final class GroupSync {
     }
 
     /**
-     * To be called from {@code notifyConfigurationChanged}: Ratis has written the configuration just before, but only logs if that
-     * failed, and does not sync the rename. A checksummed copy is kept beside it ({@link ConfigurationMirror}).
+     * To be called from {@code notifyConfigurationChanged}: Ratis has written the configuration just before, but does not sync the
+     * rename. A checksummed copy is kept beside it ({@link ConfigurationMirror}).
      *
      * <p>Nothing may be thrown into the thread that applies ({@link RatisThreads#isApplying}): the failure is returned, and the caller must
      * apply nothing from this entry on. A leader goes on until its group is closed, and only its log has the configuration.
@@ -283,13 +285,53 @@ public final class GroupSync {
             byte[] bytes = Files.readAllBytes(file);
             LogEntryProto entry = LogEntryProto.parseFrom(bytes);
             if (!entry.hasConfigurationEntry() || entry.getIndex() < index) {
-                ConfigurationMirror.checkWritable(current);
                 throw new IOException(file + " holds index " + entry.getIndex()
                         + (entry.hasConfigurationEntry() ? "" : " and no configuration"));
             }
             ConfigurationMirror.write(current, ByteBuffer.wrap(bytes), directorySync);
         } catch (IOException e) {
             throw fail("the configuration of index " + index, e);
+        }
+    }
+
+    /**
+     * To be called when Ratis has stopped applying at a configuration. It does so if it cannot write that, and only logs the cause. This
+     * repeats the write, and tells the listener its failure or, if it succeeds now, that the group must be reopened.
+     */
+    public synchronized void stoppedAt(LogEntryProto configuration) {
+        if (rewrite(configuration)) {
+            mustReopen("could not write the configuration of index " + configuration.getIndex() + " at first");
+        }
+    }
+
+    /**
+     * If Ratis cannot write the configuration that came with a snapshot, it only answers with an error. It keeps both, so the peer would
+     * go on with a configuration that a restart forgets.
+     */
+    private synchronized void afterInstall(LogEntryProto configuration) {
+        long index = configuration.getIndex();
+        if (index > newestConfiguration
+                && raftLog.filter(open -> open.configurationIndex() == index).isPresent()) {
+            rewrite(configuration);
+        }
+    }
+
+    /** Writes a configuration as Ratis does, and returns true if it is durable. Otherwise the listener knows of a failure. */
+    private boolean rewrite(LogEntryProto configuration) {
+        if (failure != null) {
+            return false;
+        }
+        try {
+            try (OutputStream out = new AtomicFileOutputStream(
+                    current.resolve(CONFIGURATION_FILE).toFile())) {
+                configuration.writeTo(out);
+            }
+            ConfigurationMirror.write(current, ByteBuffer.wrap(configuration.toByteArray()), directorySync);
+            newestConfiguration = Math.max(newestConfiguration, configuration.getIndex());
+            return true;
+        } catch (IOException e) {
+            fail("the configuration of index " + configuration.getIndex(), e);
+            return false;
         }
     }
 
@@ -414,7 +456,15 @@ public final class GroupSync {
             if (install.isPresent()) {
                 install.get().beforeChunk(request.getSnapshotChunk(), room);
             }
-            return passage;
+            return () -> {
+                try {
+                    if (request.hasLastRaftConfigurationLogEntryProto()) {
+                        afterInstall(request.getLastRaftConfigurationLogEntryProto());
+                    }
+                } finally {
+                    passage.close();
+                }
+            };
         } catch (IOException e) {
             passage.close();
             throw new SyncFailedException(e.getMessage(), e);
@@ -467,7 +517,7 @@ public final class GroupSync {
     private SyncFailedException fail(String what, Exception cause) {
         if (failure == null) {
             failure = new SyncFailedException(
-                    "[" + groupId + "] could not make " + what + " durable in " + current
+                    "[" + groupId + "] could not make " + what + " durable in " + current + ": " + cause
                             + "; the message that relies on it is withheld. Close the division, check the disk, start again",
                     cause);
             log.error("{}", failure.getMessage(), cause);

@@ -274,7 +274,7 @@ public final class RaftSync {
         } else if (message instanceof ReadIndexReplyProto reply) {
             ensure(reply.getServerReply(), 0);
         } else if (message instanceof MessageLite) {
-            // No message between peers of Ratis 3.3.0: it waits for every group. Services of ours do not speak
+            // No message between peers of Ratis 3.3.1: it waits for every group. Services of ours do not speak
             // protobuf.
             groups.values().forEach(group -> group.ifPresent(GroupSync::ensureVoteDurable));
         }

@@ -1,5 +1,5 @@
 /**
- * The fsyncs that Ratis 3.3.0 leaves out, added from outside through its public hooks.
+ * The fsyncs that Ratis 3.3.1 leaves out, added from outside through its public hooks.
  *
  * <p>What Ratis syncs by itself: the bytes of a log segment before its entries count as flushed, and the bytes of {@code
  * raft-meta}, {@code raft-meta.conf} and the {@code .md5} files before they are renamed into place. What it does not:
@@ -11,7 +11,7 @@
  *     forgets a term and lets its former leader truncate acknowledged entries</td><td>{@link
  *     io.quorate.statemachine.raft.sync.GroupSync#ensureVoteDurable}, before each reply to a peer, and {@link
  *     io.quorate.statemachine.raft.sync.GroupSync#leaderChanged}, before a new leader acts</td></tr>
- *   <tr><td>the rename of {@code raft-meta.conf}; a failure to write it is only logged</td><td>an old configuration once the log
+ *   <tr><td>the rename of {@code raft-meta.conf}</td><td>an old configuration once the log
  *     that holds the newer one is purged</td><td>{@link
  *     io.quorate.statemachine.raft.sync.GroupSync#configurationWritten}</td></tr>
  *   <tr><td>the directory entry of a new, renamed or removed log segment</td><td>acknowledged entries lie in a file that has no

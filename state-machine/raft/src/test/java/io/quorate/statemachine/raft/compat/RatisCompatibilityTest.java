@@ -181,7 +181,7 @@ class RatisCompatibilityTest {
                 Use.OWN_SERVER);
         assertThat(results.get(0))
                 .contains(
-                        "found 3.3.0, but Quorate supports 3.3.0",
+                        "found 3.3.1, but Quorate supports 3.3.1",
                         "method void FollowerInfoImpl.catchUp()",
                         "method void RaftServerImpl.setRole(RaftPeerRole, Object)",
                         "field UpdateType FollowerState$UpdateType.REQUEST_VOTE",
@@ -211,7 +211,7 @@ class RatisCompatibilityTest {
     void anotherMinorVersionIsRefusedOnlyByANode() throws Exception {
         List<String> results = with(Map.of(VERSION, "version=3.30.0"), Use.NODE_CHECK, Use.OWN_SERVER);
         assertThat(results.get(0))
-                .contains("ratis-server 3.30.0", "ratis-grpc 3.3.0", "supports 3.3.0")
+                .contains("ratis-server 3.30.0", "ratis-grpc 3.3.1", "supports 3.3.1")
                 .doesNotContain("missing");
         assertThat(results.get(1)).isEqualTo(ACCEPTED);
     }
@@ -219,9 +219,9 @@ class RatisCompatibilityTest {
     @Test
     @Tag("integration")
     void anotherPatchVersionIsRefusedOnlyByANode() throws Exception {
-        List<String> results = with(Map.of(VERSION, "version=3.3.1"), Use.SHARD_HOST, Use.OWN_SERVER);
+        List<String> results = with(Map.of(VERSION, "version=3.3.0"), Use.SHARD_HOST, Use.OWN_SERVER);
         assertThat(results.get(0))
-                .contains("ratis-server 3.3.1", "Use version 3.3.0")
+                .contains("ratis-server 3.3.0", "Use version 3.3.1")
                 .doesNotContain("missing");
         assertThat(results.get(1)).isEqualTo(ACCEPTED);
     }

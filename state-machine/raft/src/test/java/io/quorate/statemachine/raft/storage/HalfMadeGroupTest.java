@@ -53,6 +53,16 @@ class HalfMadeGroupTest {
         }
     }
 
+    @Test
+    void ratisRecordOfTheFirstMembersIsNotKept() throws IOException {
+        Path members = Files.writeString(current.resolve("raft-meta.bootstrap"), "damaged");
+
+        directory.ensureVote(group, true);
+        directory.scan(group);
+
+        assertThat(members).doesNotExist();
+    }
+
     private void assertDamaged(boolean creating) {
         assertThatThrownBy(() -> directory.ensureVote(group, creating)).matches(DiskErrors::isDamage);
         assertThat(current.resolve("raft-meta")).doesNotExist();

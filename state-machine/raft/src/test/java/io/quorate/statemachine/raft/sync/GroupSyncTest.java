@@ -3,14 +3,17 @@ package io.quorate.statemachine.raft.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.wal.engine.CopyRoom;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
@@ -233,6 +236,44 @@ class GroupSyncTest extends OneGroup {
     }
 
     @Test
+    void aConfigurationThatRatisStoppedAtIsReportedWithTheCause() throws IOException {
+        Path obstacle = Files.createDirectory(current().resolve("raft-meta.conf.tmp"));
+
+        group.stoppedAt(configuration(8));
+
+        assertThat(failures.getFirst())
+                .isNotInstanceOf(MustReopenException.class)
+                .hasMessageContaining("the configuration of index 8")
+                .cause()
+                .hasMessageContaining(obstacle.toString());
+    }
+
+    @Test
+    void aGroupIsReopenedIfThatConfigurationCanBeWrittenNow() throws IOException {
+        group.stoppedAt(configuration(8));
+
+        assertThat(failures).singleElement().isInstanceOf(MustReopenException.class);
+        assertThat(ConfigurationMirror.read(current()))
+                .contains(ByteBuffer.wrap(configuration(8).toByteArray()));
+    }
+
+    @Test
+    void aConfigurationThatRatisTookFromASnapshotWithoutWritingItFailsTheGroup() throws IOException {
+        Files.createDirectory(current().resolve("raft-meta.conf.tmp"));
+        InstallSnapshotRequestProto request = InstallSnapshotRequestProto.newBuilder()
+                .setLastRaftConfigurationLogEntryProto(configuration(8))
+                .build();
+        group.watch(log);
+
+        group.enterInstall(request, CopyRoom.UNLIMITED).close();
+        assertThat(failures).as("Ratis has not taken it").isEmpty();
+
+        log.configurationIndex = 8;
+        group.enterInstall(request, CopyRoom.UNLIMITED).close();
+        assertThat(failures.getFirst()).hasMessageContaining("the configuration of index 8");
+    }
+
+    @Test
     void aDamagedMirrorStopsTheStart() throws IOException {
         stop();
         Files.write(current().resolve(VoteMirror.FILE_NAME), new byte[30]);
@@ -242,11 +283,14 @@ class GroupSyncTest extends OneGroup {
     }
 
     private void writeConfiguration(long index) throws IOException {
-        LogEntryProto entry = LogEntryProto.newBuilder()
+        Files.write(current().resolve("raft-meta.conf"), configuration(index).toByteArray());
+    }
+
+    private static LogEntryProto configuration(long index) {
+        return LogEntryProto.newBuilder()
                 .setTerm(1)
                 .setIndex(index)
                 .setConfigurationEntry(RaftConfigurationProto.getDefaultInstance())
                 .build();
-        Files.write(current().resolve("raft-meta.conf"), entry.toByteArray());
     }
 }

@@ -10,6 +10,7 @@ final class TestLog implements GroupLog {
     volatile Optional<TermIndex> lastEntry = Optional.empty();
     volatile boolean endsBeforeWhatFollowersNeed;
     volatile boolean closed;
+    volatile long configurationIndex = -1;
 
     /** Truncations are those of this one, if it is set. */
     volatile Optional<LogDirectorySync> directory = Optional.empty();
@@ -24,6 +25,11 @@ final class TestLog implements GroupLog {
     @Override
     public Optional<TermIndex> lastEntry() {
         return lastEntry;
+    }
+
+    @Override
+    public long configurationIndex() {
+        return configurationIndex;
     }
 
     @Override

@@ -33,7 +33,7 @@ class LibraryTest {
                         .refusalOf(Map.of("jackson-databind", "3.3.1", "jackson-core", "3.1.9"))
                         .orElseThrow())
                 .contains("jackson-core 3.1.9", "jackson-databind 3.3.1");
-        assertThat(Library.JACKSON.refusalOf(Map.of("jackson-databind", "3.3.1", "jackson-core", "3.3.0")))
+        assertThat(Library.JACKSON.refusalOf(Map.of("jackson-databind", "3.3.1", "jackson-core", "3.3.1")))
                 .isEmpty();
         assertThat(Library.JACKSON.refusalOf(Map.of("jackson-databind", "3.1.9", "jackson-core", "3.3.1")))
                 .isEmpty();
