@@ -1,10 +1,13 @@
 package io.quorate.tests.kit;
 
-import io.quorate.tests.kit.machine.ClassPatch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.PoolEntry;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -64,15 +67,16 @@ final class Suspects {
         Set<String> seen = new HashSet<>(open);
         while (!open.isEmpty()) {
             String type = open.remove();
-            for (ClassPatch.Member member : membersOf(type, application)) {
+            for (MemberRefEntry member : membersOf(type, application)) {
+                String owner = member.owner().asInternalName();
+                String name = owner + "." + member.name().stringValue();
                 CALLS.forEach((input, pattern) -> {
-                    if (pattern.matcher(member.toString()).matches()) {
-                        calls.putIfAbsent(
-                                input, (type + " calls " + member.owner() + "." + member.name()).replace('/', '.'));
+                    if (pattern.matcher(name + member.type().stringValue()).matches()) {
+                        calls.putIfAbsent(input, (type + " calls " + name).replace('/', '.'));
                     }
                 });
-                if (folderOf(member.owner()).equals(folder) && seen.add(member.owner())) {
-                    open.add(member.owner());
+                if (folderOf(owner).equals(folder) && seen.add(owner)) {
+                    open.add(owner);
                 }
             }
         }
@@ -83,9 +87,17 @@ final class Suspects {
         return type.substring(0, type.lastIndexOf('/') + 1);
     }
 
-    private static List<ClassPatch.Member> membersOf(String type, Class<?> application) {
+    private static List<MemberRefEntry> membersOf(String type, Class<?> application) {
         try (InputStream in = application.getResourceAsStream("/" + type + ".class")) {
-            return in == null ? List.of() : new ClassPatch(in.readAllBytes()).members();
+            List<MemberRefEntry> members = new ArrayList<>();
+            if (in != null) {
+                for (PoolEntry entry : ClassFile.of().parse(in.readAllBytes()).constantPool()) {
+                    if (entry instanceof MemberRefEntry member) {
+                        members.add(member);
+                    }
+                }
+            }
+            return members;
         } catch (IOException e) {
             throw new UncheckedIOException("reading the class " + type, e);
         }
