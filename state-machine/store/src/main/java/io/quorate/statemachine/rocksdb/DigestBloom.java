@@ -2,16 +2,13 @@ package io.quorate.statemachine.rocksdb;
 
 import io.quorate.wal.log.Bytes;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * A Bloom filter of a fixed size for digests of 16 bytes, in native memory. The first half of a digest chooses a cache line, and the second
  * half one bit in each of its eight words. When it is full, about 0.1% of the missing digests pass. Not thread-safe.
  */
 final class DigestBloom implements AutoCloseable {
-    /** A larger filter consists of whole pages, because allocating a native buffer takes as much heap for a moment. */
+    /** A larger filter has a multiple of this size. */
     static final int PAGE_BYTES = 1 << 20;
 
     private static final int BYTES_PER_KEY = 2;
@@ -22,24 +19,17 @@ final class DigestBloom implements AutoCloseable {
     private static final int LINE_BYTES = 64;
     private static final int BITS_PER_CHOICE = 6;
 
-    private final List<NativeBuffer> memory = new ArrayList<>();
-    private final ByteBuffer[] pages;
+    private final NativeBuffer memory;
+    private final ByteBuffer lines;
     private final int sizeBytes;
     private long freeKeys;
 
     /** @param sizeBytes a result of {@link #rounded} */
     DigestBloom(int sizeBytes) {
         this.sizeBytes = sizeBytes;
-        this.pages = new ByteBuffer[Math.ceilDiv(sizeBytes, PAGE_BYTES)];
+        this.memory = new NativeBuffer(sizeBytes);
+        this.lines = memory.bytes();
         this.freeKeys = sizeBytes / (sizeBytes < PAGE_BYTES ? SMALL_BYTES_PER_KEY : BYTES_PER_KEY);
-        int pageBytes = Math.min(sizeBytes, PAGE_BYTES);
-        for (int page = 0; page < pages.length; page++) {
-            memory.add(new NativeBuffer(pageBytes + LINE_BYTES));
-            pages[page] = memory.getLast().bytes().alignedSlice(LINE_BYTES).order(ByteOrder.nativeOrder());
-            for (int offset = 0; offset < pageBytes; offset += Long.BYTES) {
-                pages[page].putLong(offset, 0);
-            }
-        }
     }
 
     /** Returns the size that so many keys fill. */
@@ -64,11 +54,9 @@ final class DigestBloom implements AutoCloseable {
 
     void add(Bytes digest) {
         int line = lineOf(digest);
-        ByteBuffer page = pages[line / PAGE_BYTES];
         long choices = digest.longAt(Long.BYTES);
         for (int word = 0; word < LINE_BYTES; word += Long.BYTES) {
-            int offset = line % PAGE_BYTES + word;
-            page.putLong(offset, page.getLong(offset) | 1L << choices);
+            lines.putLong(line + word, lines.getLong(line + word) | 1L << choices);
             choices >>>= BITS_PER_CHOICE;
         }
         freeKeys--;
@@ -77,11 +65,10 @@ final class DigestBloom implements AutoCloseable {
     /** It reads all words without a branch, so the processor can wait for the lines of several filters at once. */
     boolean mayHave(Bytes digest) {
         int line = lineOf(digest);
-        ByteBuffer page = pages[line / PAGE_BYTES];
         long choices = digest.longAt(Long.BYTES);
         long all = 1;
         for (int word = 0; word < LINE_BYTES; word += Long.BYTES) {
-            all &= page.getLong(line % PAGE_BYTES + word) >>> choices;
+            all &= lines.getLong(line + word) >>> choices;
             choices >>>= BITS_PER_CHOICE;
         }
         return all != 0;
@@ -95,6 +82,6 @@ final class DigestBloom implements AutoCloseable {
 
     @Override
     public void close() {
-        memory.forEach(NativeBuffer::close);
+        memory.close();
     }
 }

@@ -20,9 +20,6 @@ final class RowIndex implements AutoCloseable {
         this.buckets = buckets;
         this.memory = new NativeBuffer(buckets * BUCKET_SLOTS * Long.BYTES);
         this.slots = memory.bytes();
-        for (int offset = 0; offset < slots.capacity(); offset += Long.BYTES) {
-            slots.putLong(offset, 0);
-        }
     }
 
     int sizeBytes() {

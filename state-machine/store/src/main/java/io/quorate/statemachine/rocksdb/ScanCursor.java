@@ -1,7 +1,9 @@
 package io.quorate.statemachine.rocksdb;
 
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import org.rocksdb.DirectSlice;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksIterator;
@@ -17,12 +19,27 @@ final class ScanCursor implements AutoCloseable {
 
     private static final int MIN_BOUND_BYTES = 64;
 
-    private record Open(RocksIterator iterator, ReadOptions options, NativeBuffer lower, NativeBuffer upper) {
+    /** A slice that RocksDB owns. It may live for a single scan, so freeing a {@link NativeBuffer} would cost too much. */
+    private record Bound(DirectSlice slice, ByteBuffer bytes) {
+        static Bound withRoom(int sizeBytes) {
+            // Only this constructor makes a slice that owns its memory and exposes it without a copy.
+            DirectSlice slice = new DirectSlice(" ".repeat(sizeBytes));
+            return new Bound(slice, slice.data());
+        }
+
+        DirectSlice set(byte[] key) {
+            bytes.put(0, key);
+            slice.setLength(key.length);
+            return slice;
+        }
+    }
+
+    private record Open(RocksIterator iterator, ReadOptions options, Bound lower, Bound upper) {
         void close() {
             iterator.close();
             options.close();
-            lower.close();
-            upper.close();
+            lower.slice().close();
+            upper.slice().close();
         }
     }
 
@@ -55,19 +72,19 @@ final class ScanCursor implements AutoCloseable {
         int boundBytes = Math.max(lower.length, upper.length);
         Open old = open.get(limited);
         if (old != null && old.upper().bytes().capacity() >= boundBytes) {
-            old.lower().sliceOf(lower);
-            old.upper().sliceOf(upper);
+            old.lower().set(lower);
+            old.upper().set(upper);
             return old.iterator();
         } else if (old != null) {
             open.remove(limited).close();
         }
-        NativeBuffer from = new NativeBuffer(MIN_BOUND_BYTES + boundBytes);
-        NativeBuffer before = new NativeBuffer(MIN_BOUND_BYTES + boundBytes);
+        Bound from = Bound.withRoom(MIN_BOUND_BYTES + boundBytes);
+        Bound before = Bound.withRoom(MIN_BOUND_BYTES + boundBytes);
         ReadOptions options = new ReadOptions()
                 .setSnapshot(snapshot)
                 .setFillCache(fillsCache)
-                .setIterateLowerBound(from.sliceOf(lower))
-                .setIterateUpperBound(before.sliceOf(upper))
+                .setIterateLowerBound(from.set(lower))
+                .setIterateUpperBound(before.set(upper))
                 .setMaxSkippableInternalKeys(limited ? MAX_DEAD_ENTRIES : 0);
         RocksIterator iterator = db.newIterator(options);
         open.put(limited, new Open(iterator, options, from, before));

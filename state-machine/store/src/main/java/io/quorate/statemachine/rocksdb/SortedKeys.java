@@ -24,16 +24,17 @@ final class SortedKeys implements AutoCloseable {
 
     /** The keys follow each other from the start of the buffer, and the offsets of their ends lie backwards from its end. */
     private static final class Run implements Comparable<Run> {
-        private final NativeBuffer memory;
+        private final Optional<NativeBuffer> memory;
         private final ByteBuffer bytes;
         private int count;
         private int taken;
         private Bytes head = Bytes.EMPTY;
         private long headRank;
 
+        /** A list has at most one small run, which may last for a single write, and so is on the heap. */
         Run(int sizeBytes) {
-            this.memory = new NativeBuffer(sizeBytes);
-            this.bytes = memory.bytes();
+            this.memory = sizeBytes < RUN_BYTES ? Optional.empty() : Optional.of(new NativeBuffer(sizeBytes));
+            this.bytes = memory.map(NativeBuffer::bytes).orElseGet(() -> ByteBuffer.allocate(sizeBytes));
         }
 
         private int startOf(int index) {
@@ -169,7 +170,7 @@ final class SortedKeys implements AutoCloseable {
 
     private void free(Run run) {
         sizeBytes -= run.bytes.capacity();
-        run.memory.close();
+        run.memory.ifPresent(NativeBuffer::close);
     }
 
     /** Removes and returns the least keys, in ascending order. */
