@@ -245,8 +245,7 @@ class BenchCompareTest {
             assertThat(load.path("p50Millis").asDouble()).isPositive();
             assertThat(load.path("errors")).isEmpty();
         });
-        assertThat(trial.path("warmUps").propertyNames())
-                .containsExactly("warm", "256", "64", "one", "reads");
+        assertThat(trial.path("warmUps").propertyNames()).containsExactly("warm", "256", "64", "one", "reads");
         assertThat(trial.path("replicaCpu")).anySatisfy(cpu -> {
             assertThat(cpu.path("leaderMicros").asDouble()).isPositive();
             assertThat(cpu.path("followerMicros").asDouble()).isPositive();

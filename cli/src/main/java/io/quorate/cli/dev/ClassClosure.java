@@ -28,7 +28,8 @@ final class ClassClosure {
             load(name.replace('/', '.'), loader);
             if (looseFiles.contains(name + ".class")) {
                 try (InputStream in = loader.getResourceAsStream(name + ".class")) {
-                    for (PoolEntry entry : ClassFile.of().parse(in.readAllBytes()).constantPool()) {
+                    for (PoolEntry entry :
+                            ClassFile.of().parse(in.readAllBytes()).constantPool()) {
                         if (entry instanceof ClassEntry used && seen.add(used.asInternalName())) {
                             pending.add(used.asInternalName());
                         }

@@ -163,8 +163,8 @@ class AddressChangeTest {
                 .isNotZero();
         assertThat(nodes.attempt("peers remove three n1 --timeout 3s").status()).isEqualTo(ExitCode.REFUSED.status());
         try (AdminClient olderCommand = new AdminClient(Optional.empty())) {
-            ObjectNode close = AdminJson.write(
-                    nodes.replica("n2", "three").orElseThrow().descriptor());
+            ObjectNode close =
+                    AdminJson.write(nodes.replica("n2", "three").orElseThrow().descriptor());
             assertThatThrownBy(() -> olderCommand.call(first.get(2), "shard.close", close, LocalCluster.TIMEOUT))
                     .hasMessageContaining("[n2, n3]");
         }

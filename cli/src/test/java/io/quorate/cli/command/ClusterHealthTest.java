@@ -102,10 +102,7 @@ class ClusterHealthTest {
                 .containsPattern("health: n3 is .*its disk fails"));
         CommandRun json = CommandRun.of("status", "--json", "--server", nodes.servers(3));
         assertThat(json.status()).isEqualTo(7);
-        assertThat(Json.MAPPER
-                        .readTree(json.out())
-                        .at("/health/nodes/3/cause")
-                        .asString())
+        assertThat(Json.MAPPER.readTree(json.out()).at("/health/nodes/3/cause").asString())
                 .isEqualTo("REFUSED");
 
         DurableFiles.deleteTree(directory.resolve("n4"));

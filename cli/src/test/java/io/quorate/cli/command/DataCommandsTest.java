@@ -144,7 +144,8 @@ class DataCommandsTest {
         from = Long.toString(appended.path("lastLsn").asLong() - 1);
         assertThat(tail("events", "--framed", "--from", from)).isEqualTo(frames);
         JsonNode object = json(ExitCode.OK, "log", "tail", "events", "--from", from);
-        assertThat(object.path("entries").path(0).path("entryBase64").asString()).isEqualTo("/wAK");
+        assertThat(object.path("entries").path(0).path("entryBase64").asString())
+                .isEqualTo("/wAK");
         assertThat(object.path("next").asLong())
                 .isEqualTo(appended.path("lastLsn").asLong() + 1);
     }

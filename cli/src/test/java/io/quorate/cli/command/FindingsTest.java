@@ -76,8 +76,9 @@ class FindingsTest {
             JsonNode findings = Json.MAPPER.readTree(status.out()).get("findings");
             assertThat(findings.findValuesAsString("code")).as("%s", findings).containsExactly(codes);
             assertThat(status.status()).isEqualTo(exit);
-            assertThat(withoutServers(
-                            Json.MAPPER.readTree(get("/api/v1/replication/health")).get("findings")))
+            assertThat(withoutServers(Json.MAPPER
+                            .readTree(get("/api/v1/replication/health"))
+                            .get("findings")))
                     .isEqualTo(withoutServers(findings));
             assertThat(COUNTED.matcher(get("/metrics")).results().map(match -> match.group(1)))
                     .containsExactly(codes);

@@ -41,8 +41,8 @@ class MembersCommandTest {
 
             nodes.start(1);
             awaitLines(nodes.address(3), "n1\\S+ +\\S+ +alive");
-            JsonNode json = Json.MAPPER
-                    .readTree(run("members --json --server " + nodes.address(3)).out());
+            JsonNode json = Json.MAPPER.readTree(
+                    run("members --json --server " + nodes.address(3)).out());
             assertThat(json.at("/members/0/address").asString()).isEqualTo(nodes.address(1));
             assertThat(json.at("/members/0/incarnationNumber").asLong()).isPositive();
             assertThat(json.at("/counters/received").asLong()).isPositive();

@@ -145,8 +145,8 @@ class MixedClustersTest {
     void aNodeRefusesToDeleteItsShardForAnotherCluster() {
         try (ClusterAdmin admin = ClusterAdmin.of(a.address(1));
                 AdminClient raw = new AdminClient(Optional.empty())) {
-            ObjectNode shardOfA = AdminJson.write(
-                    admin.typed().leader(SHARD).descriptor().orElseThrow());
+            ObjectNode shardOfA =
+                    AdminJson.write(admin.typed().leader(SHARD).descriptor().orElseThrow());
 
             assertWrongCluster(() -> raw.call(b.address(1), "shard.close", shardOfA, TIMEOUT));
         }

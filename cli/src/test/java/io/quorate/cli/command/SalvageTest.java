@@ -198,9 +198,7 @@ class SalvageTest {
     }
 
     private List<String> ids(String source) throws IOException {
-        return Json.MAPPER
-                .readTree(nodes.run("salvage list --json" + source))
-                .findValuesAsString("id");
+        return Json.MAPPER.readTree(nodes.run("salvage list --json" + source)).findValuesAsString("id");
     }
 
     private String read(String id, String source) throws IOException {

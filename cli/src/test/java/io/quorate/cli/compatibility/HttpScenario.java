@@ -104,7 +104,9 @@ final class HttpScenario {
         Recorder.eventually().untilAsserted(() -> {
             JsonNode topology =
                     CommandReply.parse(send("GET /replication/topology", "").body());
-            assertThat(topology.at("/health/state").asString()).as("%s", topology).isEqualTo("healthy");
+            assertThat(topology.at("/health/state").asString())
+                    .as("%s", topology)
+                    .isEqualTo("healthy");
             assertThat(topology.path("shards").findValuesAsString("health")).containsOnly("healthy");
             assertThat(topology.path("history")).isNotEmpty();
             assertThat(topology.path("standbys").findValues("lagMillis")).isNotEmpty();

@@ -50,7 +50,8 @@ final class OpenApiFacts {
             JsonNode parameter = resolve(reference);
             addInput(
                     name,
-                    parameter.path("in").asString() + " " + parameter.path("name").asString(),
+                    parameter.path("in").asString() + " "
+                            + parameter.path("name").asString(),
                     parameter);
         }
         addInput(name, "body", resolve(operation.path("requestBody")));
@@ -104,6 +105,8 @@ final class OpenApiFacts {
     }
 
     private JsonNode resolve(JsonNode node) {
-        return node.has("$ref") ? document.requiredAt(node.path("$ref").asString().substring(1)) : node;
+        return node.has("$ref")
+                ? document.requiredAt(node.path("$ref").asString().substring(1))
+                : node;
     }
 }

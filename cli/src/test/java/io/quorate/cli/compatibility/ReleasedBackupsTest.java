@@ -113,8 +113,8 @@ class ReleasedBackupsTest {
         Map<String, String> keys = new TreeMap<>();
         run("kv scan " + shard)
                 .path("entries")
-                .forEach(entry ->
-                        keys.put(entry.path("key").asString(), entry.path("value").asString()));
+                .forEach(entry -> keys.put(
+                        entry.path("key").asString(), entry.path("value").asString()));
         return keys;
     }
 

@@ -124,7 +124,8 @@ record DataRouteChecks(ApiCaller api) {
         api.put(shard + "/keys/v?context=" + conflicts.at("/items/0/context"), "merged")
                 .expect(200);
         api.delete(shard + "/keys/v?context=" + stale).expect(200);
-        assertThat(api.get(shard + "/items/v").json().findValuesAsString("value")).containsExactly("merged");
+        assertThat(api.get(shard + "/items/v").json().findValuesAsString("value"))
+                .containsExactly("merged");
         api.put(shard + "/keys/v?ttlMillis=5", "").expect(400, "gossip");
         api.post(shard + "/transactions", "{'writes':[{'key':'a','value':''}]}").expect(400, "total order");
     }

@@ -154,7 +154,8 @@ class DeploymentFilesTest {
         assertThat(service.at("/spec/publishNotReadyAddresses").asBoolean()).isFalse();
         assertThat(Files.readString(Path.of("../docs/install.md")))
                 .contains("DNS:" + service.at("/metadata/name").asString() + ".default.svc.cluster.local")
-                .contains("DNS:" + objects.get("Service").at("/metadata/name").asString() + ".default.svc.cluster.local");
+                .contains(
+                        "DNS:" + objects.get("Service").at("/metadata/name").asString() + ".default.svc.cluster.local");
     }
 
     @Test

@@ -161,8 +161,8 @@ final class FailoverTransaction {
             return;
         }
         changes.add(stored.to(document.write()));
-        history.forEach((key, decision) ->
-                changes.add(metadata.document(key).to(FailoverJson.writeDecision(decision))));
+        history.forEach(
+                (key, decision) -> changes.add(metadata.document(key).to(FailoverJson.writeDecision(decision))));
         metadata.replaceAll(changes);
     }
 

@@ -79,7 +79,8 @@ final class PlannerLoop {
         long lsn = metadata.appliedLsn();
         try {
             if (lsn != readAtLsn || askedToRebalance && state.isEmpty()) {
-                state = askedToRebalance || metadata.document(FailoverRecord.KEY).value().isPresent()
+                state = askedToRebalance
+                                || metadata.document(FailoverRecord.KEY).value().isPresent()
                         ? Optional.of(new FailoverTransaction(metadata))
                         : Optional.empty();
                 readAtLsn = lsn;

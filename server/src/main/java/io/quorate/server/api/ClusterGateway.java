@@ -45,7 +45,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import tools.jackson.databind.JsonNode;
 
 /** The connections through which the routes reach the cluster. Thread-safe; its methods block, except those that return a future. */
 final class ClusterGateway implements AutoCloseable {

@@ -157,9 +157,8 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
         if (eventual || RouteScan.gaps(route, range).isEmpty()) {
             return CompletableFuture.completedFuture(route);
         }
-        CompletableFuture<Route> newest = cluster.routes()
-                .fresh()
-                .thenApplyAsync(reading -> existing(requireRead(reading)), call.executor());
+        CompletableFuture<Route> newest =
+                cluster.routes().fresh().thenApplyAsync(reading -> existing(requireRead(reading)), call.executor());
         return newest.thenApply(current -> {
             if (current != route && !RouteScan.agree(route, current, range)) {
                 throw new HttpProblem(503, ROUTE_CHANGED, "route " + name + " has changed; repeat the request");

@@ -56,8 +56,7 @@ class TopologyAssemblyTest {
                 .put("appliedIndex", 9000)
                 .put("committedIndex", 9000);
         for (int member = 1; member <= 3; member++) {
-            replica.withArray("/peers")
-                    .add(AdminJson.write(new Peer(peer(member), "n" + member + ":1", Role.VOTER)));
+            replica.withArray("/peers").add(AdminJson.write(new Peer(peer(member), "n" + member + ":1", Role.VOTER)));
         }
         return replica;
     }

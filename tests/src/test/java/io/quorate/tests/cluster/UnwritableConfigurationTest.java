@@ -47,7 +47,8 @@ class UnwritableConfigurationTest {
 
             StripedCluster.patiently("the follower reports the failure")
                     .untilAsserted(() -> assertThat(victim.status().health())
-                            .hasValueSatisfying(problem -> assertThat(problem).contains("the configuration of index", "raft-meta.conf.tmp")));
+                            .hasValueSatisfying(problem ->
+                                    assertThat(problem).contains("the configuration of index", "raft-meta.conf.tmp")));
         }
     }
 }

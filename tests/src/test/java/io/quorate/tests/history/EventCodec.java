@@ -127,16 +127,14 @@ final class EventCodec {
             }
         }
 
-        private static long integer(String name, JsonToken token, JsonParser json)
-                throws BadLineException {
+        private static long integer(String name, JsonToken token, JsonParser json) throws BadLineException {
             if (token != JsonToken.VALUE_NUMBER_INT || json.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
                 throw new BadLineException("'" + name + "' is not a 64-bit integer");
             }
             return json.getLongValue();
         }
 
-        private static String string(String name, JsonToken token, JsonParser json)
-                throws BadLineException {
+        private static String string(String name, JsonToken token, JsonParser json) throws BadLineException {
             if (token != JsonToken.VALUE_STRING) {
                 throw new BadLineException("'" + name + "' is not a string");
             }

@@ -159,8 +159,8 @@ class LoadBalancersTest {
         String cursor = "";
         do {
             HttpRequest.Builder request = cluster.asReader(cluster.nginx.port(), shard + "/keys?cursor=" + cursor);
-            JsonNode page = Json.MAPPER
-                    .readTree(cluster.assertStatus(200, request).body());
+            JsonNode page =
+                    Json.MAPPER.readTree(cluster.assertStatus(200, request).body());
             page.path("entries").forEach(entry -> values.put(text(entry.path("key")), text(entry.path("value"))));
             cursor = page.path("next").asString();
         } while (!cursor.isEmpty());

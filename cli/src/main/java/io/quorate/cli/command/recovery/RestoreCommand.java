@@ -278,8 +278,8 @@ public final class RestoreCommand extends OnObjects implements Callable<Integer>
                         !done.mayLackWrites() && !pause,
                         "warnings",
                         done.warnings()),
-                "shard " + shard() + " is restored up to entry " + done.restored().last()
-                        + (pause ? ", and waits for --resume" : ", and takes writes"));
+                "shard " + shard() + " is restored up to entry "
+                        + done.restored().last() + (pause ? ", and waits for --resume" : ", and takes writes"));
         return (done.mayLackWrites() && !pause ? ExitCode.PARTLY : ExitCode.OK).status();
     }
 

@@ -416,8 +416,7 @@ class StatusSummaryTest {
     /** Judges a healthy cluster after a change to the status of n3, which leads. */
     static StatusSummary with(String pointer, String fields) throws IOException {
         ObjectNode third = up(3, replica("orders", 3, 3));
-        third.withObject(pointer)
-                .setAll((ObjectNode) Json.MAPPER.readTree(("{" + fields + "}").replace('`', '"')));
+        third.withObject(pointer).setAll((ObjectNode) Json.MAPPER.readTree(("{" + fields + "}").replace('`', '"')));
         return of(
                 registered(1, 2, 3),
                 shards(record("orders", "ACTIVE", 1, 2, 3)),

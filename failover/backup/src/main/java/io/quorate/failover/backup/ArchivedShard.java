@@ -129,8 +129,9 @@ public final class ArchivedShard implements RestoreSource<ArchivedShard.Outcome>
             throw e;
         }
         if (hasOriginal()) {
-            warn(noun() + " carries over none of the standbys, slots and striped files of shard " + original()
-                    + ", nor its arbiter, its tiering policy or its cluster's backup schedule; set up again those that it had");
+            warn(
+                    noun() + " carries over none of the standbys, slots and striped files of shard " + original()
+                            + ", nor its arbiter, its tiering policy or its cluster's backup schedule; set up again those that it had");
             warn("shard " + target.shard()
                     + " is not archived; run 'quorate archive start' with a new place if it should be");
             source.point().shortfalls().forEach(this::warn);

@@ -129,8 +129,7 @@ final class BackupRestore implements RestoreSource<BackupResult> {
                     report,
                     new RestoredProtection(admin, saved, report, scope, replacesOriginal));
             if (shard.plan(
-                    Optional.ofNullable(existing.get(saved.name())),
-                    Optional.ofNullable(marks.get(saved.name())))) {
+                    Optional.ofNullable(existing.get(saved.name())), Optional.ofNullable(marks.get(saved.name())))) {
                 shards.add(shard);
             }
         }

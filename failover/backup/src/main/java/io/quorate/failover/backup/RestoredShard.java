@@ -98,7 +98,8 @@ final class RestoredShard implements RestoreSource.Shard {
         } else if (!planCreation(earlier.isPresent())) {
             return false;
         }
-        boolean needsFiles = scope.options().files() && mark.files() < saved.files().size();
+        boolean needsFiles =
+                scope.options().files() && mark.files() < saved.files().size();
         if (needsFiles && target.fit(saved.files().get(0).form()).isEmpty()) {
             throw new BackupException(
                     BackupException.Reason.REFUSED,

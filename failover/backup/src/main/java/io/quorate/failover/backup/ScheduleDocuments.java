@@ -22,9 +22,9 @@ final class ScheduleDocuments {
 
     private static ScheduleState parse(List<Document<ObjectNode>> documents) {
         return new ScheduleState(
-                find(documents, StoredSchedule.KEY).value()
-                        .map(json -> AdminJson.read(json, StoredSchedule.class)),
-                find(documents, ScheduleLedger.KEY).value()
+                find(documents, StoredSchedule.KEY).value().map(json -> AdminJson.read(json, StoredSchedule.class)),
+                find(documents, ScheduleLedger.KEY)
+                        .value()
                         .map(json -> AdminJson.read(json, ScheduleLedger.class))
                         .orElse(ScheduleLedger.NONE));
     }

@@ -30,8 +30,7 @@ class StoredFormsTest {
     private static void assertStoredAs(Record value, String text) throws IOException {
         String json = text.replace("\n", "");
         assertThat(AdminJson.write(value).toString()).isEqualTo(json);
-        assertThat(AdminJson.read(Json.MAPPER.readTree(json), value.getClass()))
-                .isEqualTo(value);
+        assertThat(AdminJson.read(Json.MAPPER.readTree(json), value.getClass())).isEqualTo(value);
     }
 
     @Test

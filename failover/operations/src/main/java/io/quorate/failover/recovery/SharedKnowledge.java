@@ -36,9 +36,8 @@ final class SharedKnowledge {
 
     SharedKnowledge(Collection<NodeReport> reports, NodeInventory.Records metadata) {
         survivors = reports.stream().collect(Collectors.toMap(NodeReport::peer, NodeReport::address));
-        List<NodeKnowledge> all = reports.stream()
-                .map(report -> report.inventory().knowledge())
-                .toList();
+        List<NodeKnowledge> all =
+                reports.stream().map(report -> report.inventory().knowledge()).toList();
         facts = all.stream().map(NodeKnowledge::facts).reduce(ClusterFacts.NONE, ClusterFacts::merge);
         metadata.nodes().forEach(node -> addresses.put(node.peer(), node.address()));
         reports.stream().flatMap(NodeReport::contacts).forEach(peer -> addresses.put(peer.id(), peer.address()));

@@ -105,14 +105,7 @@ class SurvivorsTest {
                     List.of(),
                     Duration.ofSeconds(3));
             NodeInventory inventory = new NodeInventory(
-                    replicas,
-                    Map.of(),
-                    NodeInventory.Records.NONE,
-                    ids(fenced),
-                    Set.of(),
-                    intent,
-                    knowledge,
-                    damaged);
+                    replicas, Map.of(), NodeInventory.Records.NONE, ids(fenced), Set.of(), intent, knowledge, damaged);
             return new NodeReport(
                     self.id(),
                     self.address(),

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.client;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.quorate.statemachine.client.concurrent.DeferredWakeups;
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.KnownAddresses;
@@ -26,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

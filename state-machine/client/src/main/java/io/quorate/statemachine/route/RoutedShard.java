@@ -93,8 +93,8 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
     private CompletableFuture<AppendOutcome> route(Bytes command, Duration timeout, Send<AppendOutcome> send) {
         long deadlineNanos = ClientWorkers.deadlineAfter(timeout);
         RouteOrder.Call call = router.order().add(order(), command.length(), deadlineNanos);
-        Send<AppendOutcome> keyed = (shard, left) ->
-                send.to(idempotencyKey.map(shard::idempotent).orElse(shard), left);
+        Send<AppendOutcome> keyed =
+                (shard, left) -> send.to(idempotencyKey.map(shard::idempotent).orElse(shard), left);
         return begin(new Request<>(this, command.length(), deadlineNanos, Optional.of(call), keyed))
                 .exceptionally(failure -> {
                     ReadUnavailableException nowhere = unavailable(failure)

@@ -17,7 +17,6 @@ final class ArgumentBudget {
     /** Shorter arguments are not measured, so that large calls cannot block the nodes' health checks. */
     private static final int SMALL_BYTES = 2048;
 
-
     private long usedBytes;
 
     /**

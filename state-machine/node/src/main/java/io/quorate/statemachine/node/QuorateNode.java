@@ -448,7 +448,8 @@ public final class QuorateNode implements AutoCloseable {
             serveOperators();
             log.info("[{}] waits at {} to become part of a cluster", config.node(), config.listen());
         }
-        Preflight.logInBackground(config.node(), background, found -> StartWarnings.collect(config, extras.shipping(), found));
+        Preflight.logInBackground(
+                config.node(), background, found -> StartWarnings.collect(config, extras.shipping(), found));
         duties.schedule(stripes, cursorKey);
         bootstrap.ifPresent(ClusterBootstrap::start);
     }

@@ -119,8 +119,7 @@ final class RosterChanges {
             throw ShardMove.notAMember(shard.shard(), old);
         }
         if (leaving.isPresent() && seen.has(newcomer.id()) && !successorOf(old).equals(Optional.of(newcomer))) {
-            throw ShardMove.alreadyAMember(
-                    shard.shard(), old, newcomer.id().node());
+            throw ShardMove.alreadyAMember(shard.shard(), old, newcomer.id().node());
         }
         boolean wiped = leaving.isPresent() && newcomer.id().node().equals(old);
         expecting(seen)

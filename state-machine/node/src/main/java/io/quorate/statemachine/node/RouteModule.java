@@ -73,9 +73,8 @@ final class RouteModule implements NodeModule {
                     }
                     return metadata().getAsync(Bytes.utf8(ShardRecord.key(shard.value())));
                 })
-                .thenApply(found -> found.filter(
-                                entry -> MetadataShard.decode(entry.value(), ShardRecord.class)
-                                        .split())
+                .thenApply(found -> found.filter(entry -> MetadataShard.decode(entry.value(), ShardRecord.class)
+                                .split())
                         .isPresent());
     }
 

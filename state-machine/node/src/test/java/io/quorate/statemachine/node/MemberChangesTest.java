@@ -333,10 +333,10 @@ class MemberChangesTest {
         ShardDescriptor shard = new ShardDescriptor(CLUSTER, SHARD, Generation.FIRST, "kv", peers);
         Set<String> all = peers.stream().map(peer -> peer.id().toString()).collect(Collectors.toSet());
         Set<String> lost = Set.of(peers.get(1).id().toString());
-        ObjectNode decided = AdminJson.write(new SkipRecord(shard, new Lsn(7), 1, SkipRecord.State.DECIDED, 42, all, lost));
+        ObjectNode decided =
+                AdminJson.write(new SkipRecord(shard, new Lsn(7), 1, SkipRecord.State.DECIDED, 42, all, lost));
         answers.put(
-                "skips.look",
-                DescriptorJson.object().put("underWay", true).set("descriptor", AdminJson.write(shard)));
+                "skips.look", DescriptorJson.object().put("underWay", true).set("descriptor", AdminJson.write(shard)));
         answers.put("skips.propose", decided);
         ObjectNode list = DescriptorJson.object();
         list.putArray("skips").add(decided);

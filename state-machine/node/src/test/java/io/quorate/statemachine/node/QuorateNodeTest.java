@@ -98,7 +98,9 @@ class QuorateNodeTest {
         try (RocksDbStateStoreFactory stores =
                         new RocksDbStateStoreFactory(new RocksDbMemory(32 << 20, 16 << 20, 4 << 20, 2));
                 QuorateNode node = OpenedNodes.start(
-                        QuorateNode.builder("n1", address, directory.resolve("n1")), stores, (hosting, identity, services) -> {
+                        QuorateNode.builder("n1", address, directory.resolve("n1")),
+                        stores,
+                        (hosting, identity, services) -> {
                             if (broken.get()) {
                                 throw new UnsatisfiedLinkError("libx.so: failed to map segment");
                             }
@@ -129,7 +131,8 @@ class QuorateNodeTest {
             NodeBuilder builder = QuorateNode.builder("n1", address, directory.resolve("n1"));
             QuorateNode node = OpenedNodes.start(builder, stores, (hosting, identity, services) -> {
                 holdUp();
-                return new RatisShardHost(hosting, identity, services, Optional.empty(), Periods.REAL, HeapShares.ofJvm());
+                return new RatisShardHost(
+                        hosting, identity, services, Optional.empty(), Periods.REAL, HeapShares.ofJvm());
             });
             FutureTask<Void> closing = new FutureTask<>(() -> close(node), null);
             Thread closer = new Thread(closing);

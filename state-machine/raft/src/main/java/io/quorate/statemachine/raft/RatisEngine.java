@@ -114,8 +114,8 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         this.config = config;
         this.services = services;
         this.host = host;
-        this.divisionThreads = new DivisionThreads(
-                host.self().toString(), threads -> all().anyMatch(group -> group.runsIn(threads)));
+        this.divisionThreads =
+                new DivisionThreads(host.self().toString(), threads -> all().anyMatch(group -> group.runsIn(threads)));
         sync.limitSnapshots(host.room());
         this.cpu = host.threads().cpu();
         this.crowd = new ElectionCrowd(cpu::slowdown);

@@ -38,8 +38,8 @@ class RatisGroupsTest {
                 new ClusterId(new UUID(1, 1)), new ShardId("orders"), Generation.FIRST, "kv", List.of(member));
         try (RaftNode node =
                 RaftNode.start(self, other, storage, Optional.empty(), parameters -> {}, properties -> {})) {
-            RatisGroups groups =
-                    new RatisGroups(node::server, new LocalCalls(), new ThreadOwner(), new AbsentReplicas(node::server));
+            RatisGroups groups = new RatisGroups(
+                    node::server, new LocalCalls(), new ThreadOwner(), new AbsentReplicas(node::server));
             Path directory = storage.resolve(shard.groupId().toString());
             RaftLogScanner.format(directory, 0);
             Path obstacle = Files.createDirectory(directory.resolve("current/raft-meta.bootstrap.tmp"));

@@ -196,9 +196,7 @@ public final class Rows {
             return query.get();
         } catch (IllegalArgumentException e) {
             throw new RowsException(
-                    Reason.REFUSED,
-                    "a node has rejected the query; each shard must have the table: "
-                            + e.getMessage());
+                    Reason.REFUSED, "a node has rejected the query; each shard must have the table: " + e.getMessage());
         }
     }
 

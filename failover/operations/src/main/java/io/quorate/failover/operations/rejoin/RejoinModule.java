@@ -48,9 +48,7 @@ public final class RejoinModule implements NodeModule {
     @Override
     public void start(ModuleContext node) {
         node.serve(
-                PLAN,
-                request -> new Stored(
-                        node.requireLedMetadata().get(PREFIX + request.shard(), RejoinPlan.class)));
+                PLAN, request -> new Stored(node.requireLedMetadata().get(PREFIX + request.shard(), RejoinPlan.class)));
         node.serve(BEGIN, request -> begin(node, request));
         node.serve(END, request -> end(node.requireLedMetadata(), request));
         node.addFindingsToStatus(() -> node.shards()
@@ -76,8 +74,8 @@ public final class RejoinModule implements NodeModule {
         Document<ShardRecord> listed =
                 metadata.document(ShardRecord.key(plan.shard().value()), ShardRecord.class);
         Document<RejoinPlan> stored = metadata.document(PREFIX + plan.shard(), RejoinPlan.class);
-        Optional<RejoinPlan> first = stored.value()
-                .filter(other -> other.former().groupId().equals(group));
+        Optional<RejoinPlan> first =
+                stored.value().filter(other -> other.former().groupId().equals(group));
         if (first.isPresent()) {
             return first.get();
         }

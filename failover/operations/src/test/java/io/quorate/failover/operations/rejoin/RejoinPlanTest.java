@@ -80,8 +80,7 @@ class RejoinPlanTest {
 
     private static void assertPinned(Record value, String json) throws IOException {
         assertThat(AdminJson.asReceived(value)).hasToString(json);
-        assertThat(AdminJson.read(Json.MAPPER.readTree(json), value.getClass()))
-                .isEqualTo(value);
+        assertThat(AdminJson.read(Json.MAPPER.readTree(json), value.getClass())).isEqualTo(value);
     }
 
     @Test

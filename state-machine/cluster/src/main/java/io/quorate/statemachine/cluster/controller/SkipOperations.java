@@ -36,12 +36,12 @@ public final class SkipOperations {
     /** Answers with the shard, as {@code descriptor}, and whether a skip of the entry is {@code underWay}. */
     public SkipOps.Pending look(SkipOps.Entry request) {
         ShardDescriptor descriptor = descriptor(request.shard());
-        return new SkipOps.Pending(descriptor, isUnderWay(metadata.get(SkipRecord.key(descriptor, request.lsn()), SkipRecord.class)));
+        return new SkipOps.Pending(
+                descriptor, isUnderWay(metadata.get(SkipRecord.key(descriptor, request.lsn()), SkipRecord.class)));
     }
 
     private static boolean isUnderWay(Optional<SkipRecord> skip) {
-        return skip.filter(known -> known.state() != SkipRecord.State.WITHDRAWN)
-                .isPresent();
+        return skip.filter(known -> known.state() != SkipRecord.State.WITHDRAWN).isPresent();
     }
 
     private ShardDescriptor descriptor(String shard) {
@@ -77,7 +77,6 @@ public final class SkipOperations {
     /** Skips of a shard's life. */
     public SkipOps.Skips list(SkipOps.Find request) {
         String prefix = SkipRecord.prefix(request.shard(), request.generation());
-        return new SkipOps.Skips(
-                metadata.list(prefix, SkipRecord.class));
+        return new SkipOps.Skips(metadata.list(prefix, SkipRecord.class));
     }
 }

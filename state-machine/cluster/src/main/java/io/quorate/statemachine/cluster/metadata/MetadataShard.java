@@ -256,17 +256,14 @@ public final class MetadataShard {
             Bytes key = Bytes.utf8(change.key());
             change.expected()
                     .ifPresentOrElse(value -> transaction.ifValueIs(key, value), () -> transaction.ifAbsent(key));
-            change.update()
-                    .ifPresentOrElse(value -> transaction.put(key, value), () -> transaction.delete(key));
+            change.update().ifPresentOrElse(value -> transaction.put(key, value), () -> transaction.delete(key));
         }
         return transaction.build();
     }
 
     private static boolean isRepetition(List<Change> changes, KvResult.Failed failed) {
         return changes.size() == 1
-                && failed.actual()
-                        .map(KvEntry::value)
-                        .equals(changes.get(0).update());
+                && failed.actual().map(KvEntry::value).equals(changes.get(0).update());
     }
 
     private static String reason(AppendOutcome outcome) {

@@ -52,7 +52,7 @@ public record MetadataRepair(MetadataShard metadata) {
         Optional<NodeRecord> known = before.value();
         if (known.filter(record -> record.removed().contains(peer.id())).isEmpty()) {
             put(before.to(known.map(record -> record.registered(peer.id(), peer.address()))
-                            .orElseGet(() -> NodeRecord.of(peer.id(), peer.address()))));
+                    .orElseGet(() -> NodeRecord.of(peer.id(), peer.address()))));
         }
     }
 

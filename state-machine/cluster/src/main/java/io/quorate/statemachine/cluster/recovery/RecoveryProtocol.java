@@ -112,8 +112,7 @@ public final class RecoveryProtocol {
     public record Sealed(Optional<Lsn> lsn, Optional<Long> index, Optional<Long> unused, Optional<MergedChain> chain) {}
 
     /** @param lsn required, because a default of zero would set all chunks aside */
-    public record SetAside(
-            @JsonUnwrapped Step step, Long index, Long lsn, boolean merged, Optional<MergedChain> chain)
+    public record SetAside(@JsonUnwrapped Step step, Long index, Long lsn, boolean merged, Optional<MergedChain> chain)
             implements Addressed {
 
         @Override

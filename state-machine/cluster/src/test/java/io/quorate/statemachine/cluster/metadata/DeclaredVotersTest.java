@@ -92,6 +92,7 @@ class DeclaredVotersTest {
                 .hasToString("{\"count\":3,\"vacancies\":[{\"left\":\"n3\",\"successor\":\"n4\",\"role\":\"VOTER\"}]}");
         assertThat(AdminJson.read(AdminJson.write(vacated), ShardRecord.class)).isEqualTo(vacated);
         assertThat(AdminJson.write(complete).has("declaredVoters")).isFalse();
-        assertThat(AdminJson.read(AdminJson.write(complete), ShardRecord.class).declared()).isEqualTo(DeclaredVoters.NONE);
+        assertThat(AdminJson.read(AdminJson.write(complete), ShardRecord.class).declared())
+                .isEqualTo(DeclaredVoters.NONE);
     }
 }

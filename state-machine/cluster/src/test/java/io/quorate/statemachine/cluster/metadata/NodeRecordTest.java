@@ -26,14 +26,16 @@ class NodeRecordTest {
                 NEW.joins().joins(),
                 NEW.remove(),
                 NEW.remove().registered(SECOND, "127.0.0.1:7002").joins().remove())) {
-            assertThat(AdminJson.read(AdminJson.write(record), NodeRecord.class)).isEqualTo(record);
+            assertThat(AdminJson.read(AdminJson.write(record), NodeRecord.class))
+                    .isEqualTo(record);
         }
     }
 
     @Test
     void aDocumentOfABuildThatRemovedNoNodesIsOfOneThatIsThere() {
         assertThat(AdminJson.read(
-                        DescriptorJson.object().put("peer", FIRST.toString()).put("address", ADDRESS), NodeRecord.class))
+                        DescriptorJson.object().put("peer", FIRST.toString()).put("address", ADDRESS),
+                        NodeRecord.class))
                 .isEqualTo(NEW);
     }
 

@@ -99,7 +99,8 @@ final class LineageSpread implements PeerTransport.Receiver {
         return transport
                 .call(peer.address(), Bytes.utf8(LineageFile.print(request)), TIMEOUT)
                 .thenAcceptAsync(
-                        answer -> take(peer, contact, request, LineageFile.parse(answer.utf8(), Lineage.class)), workers)
+                        answer -> take(peer, contact, request, LineageFile.parse(answer.utf8(), Lineage.class)),
+                        workers)
                 .handle((done, failure) -> failure == null);
     }
 

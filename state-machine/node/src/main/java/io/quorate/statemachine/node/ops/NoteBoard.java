@@ -71,7 +71,9 @@ public record NoteBoard(long generation, List<Note> open, List<Settlement> settl
     private static NoteBoard read(MetadataShard metadata) {
         List<Note> open = new ArrayList<>();
         for (NoteKind<?> kind : NoteKind.ALL) {
-            (kind == NoteKind.RESTORE ? RestoreMarks.open(metadata) : metadata.documents(kind.prefix(), ObjectNode.class))
+            (kind == NoteKind.RESTORE
+                            ? RestoreMarks.open(metadata)
+                            : metadata.documents(kind.prefix(), ObjectNode.class))
                     .forEach(document -> open.add(Note.of(document)));
         }
         return new NoteBoard(

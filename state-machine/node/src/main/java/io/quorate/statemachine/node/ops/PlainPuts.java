@@ -33,9 +33,7 @@ public final class PlainPuts {
         if (command instanceof KvCommand.Transaction transaction) {
             return new KvCommand.Transaction(
                             transaction.conditions(),
-                            transaction.writes().stream()
-                                    .map(PlainPuts::plain)
-                                    .toList())
+                            transaction.writes().stream().map(PlainPuts::plain).toList())
                     .encode();
         }
         return plain((KvCommand.Write) command).encode();

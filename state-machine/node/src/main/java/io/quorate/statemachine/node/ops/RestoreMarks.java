@@ -161,8 +161,7 @@ final class RestoreMarks {
                 .ifPresent(record -> metadata.replace(before.to(removing(record))));
         Document<BackupOps.Mark> stored = metadata.document(PREFIX + mark.shard(), BackupOps.Mark.class);
         stored.value()
-                .filter(own -> own.isOfSameRestore(mark)
-                        && UnfinishedRestore.isYetToCreate(own, before.value()))
+                .filter(own -> own.isOfSameRestore(mark) && UnfinishedRestore.isYetToCreate(own, before.value()))
                 .ifPresent(own -> metadata.replace(stored.deleted()));
         return AdminOperation.EMPTY;
     }

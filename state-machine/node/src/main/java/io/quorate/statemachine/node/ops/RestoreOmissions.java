@@ -62,9 +62,7 @@ public final class RestoreOmissions {
         boolean standby =
                 mark.stage() == BackupOps.Stage.PLANNED && kept.descriptor().standby();
         Omissions note = new Omissions(mark.shard(), mark.group(), true, standby, List.of(), List.of());
-        return List.of(
-                metadata.document(key).to(note),
-                metadata.document(loss).deleted());
+        return List.of(metadata.document(key).to(note), metadata.document(loss).deleted());
     }
 
     private static ClusterFinding findingOf(Omissions note) {

@@ -60,8 +60,7 @@ public final class AddressRecords {
         long revision = book.revision();
         long lsn = metadata.appliedLsn();
         if (lsn != introducedLsn) {
-            host.addressExchange()
-                    .ifPresent(exchange -> introduce(metadata, exchange));
+            host.addressExchange().ifPresent(exchange -> introduce(metadata, exchange));
             introducedLsn = lsn;
         }
         if (revision == checkedRevision && (lsn == checkedLsn || ++polls % POLLS_PER_CHECK != 0)) {

@@ -105,8 +105,7 @@ public final class NodeClaims {
 
     private CompletableFuture<Long> start(String address, Supplier<NodeClaim> claim) {
         try {
-            return CompletableFuture.supplyAsync(
-                    () -> call(address, claim).toNanos() + System.nanoTime(), threads);
+            return CompletableFuture.supplyAsync(() -> call(address, claim).toNanos() + System.nanoTime(), threads);
         } catch (RejectedExecutionException stopped) {
             return CompletableFuture.completedFuture(System.nanoTime());
         }

@@ -81,7 +81,9 @@ class SkipReconcilerTest {
             now[0]++;
             reconciler.reconcile(metadata);
 
-            assertThat(metadata.get(record.key(), SkipRecord.class).orElseThrow().state())
+            assertThat(metadata.get(record.key(), SkipRecord.class)
+                            .orElseThrow()
+                            .state())
                     .isEqualTo(SkipRecord.State.WITHDRAWN);
             Awaitility.await("released")
                     .atMost(PATIENCE)

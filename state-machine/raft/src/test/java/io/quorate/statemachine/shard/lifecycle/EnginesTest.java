@@ -79,7 +79,9 @@ class EnginesTest {
         return new Engines(
                 List.of(new FailsToClose(first), new FailsToClose(second)),
                 new HostDirectory(
-                        root, TestEntries.SHARD.cluster(), TestEntries.SHARD.peers().getFirst().id()),
+                        root,
+                        TestEntries.SHARD.cluster(),
+                        TestEntries.SHARD.peers().getFirst().id()),
                 name -> null);
     }
 

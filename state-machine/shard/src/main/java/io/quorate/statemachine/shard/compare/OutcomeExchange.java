@@ -122,7 +122,7 @@ final class OutcomeExchange {
         Encoder body = new Encoder().list(List.copyOf(reports.values()), Report::write);
         return calls.call(peer.id(), peer.address(), CompareCalls.Kind.OUTCOMES, body)
                 .thenApply(OutcomeExchange::decode)
-                .exceptionally(failure ->  CompareCalls.isUnsupported(failure)
+                .exceptionally(failure -> CompareCalls.isUnsupported(failure)
                         ? reports.keySet().stream()
                                 .map(id -> new Report(id, -1, List.of(), Optional.empty()))
                                 .toList()

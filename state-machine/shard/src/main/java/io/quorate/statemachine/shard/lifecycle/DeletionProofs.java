@@ -102,10 +102,8 @@ public final class DeletionProofs {
             throws InterruptedException {
         // A release that keeps no checksums can only tell how far the log is committed.
         Optional<LogChain> ofOlderRelease = absentAt.map(index -> new LogChain(index, index, List.of()));
-        boolean byPosition = absentAt.isPresent()
-                || lives.file(shard.groupId())
-                        .descriptor()
-                        .isWitness(host.self());
+        boolean byPosition =
+                absentAt.isPresent() || lives.file(shard.groupId()).descriptor().isWitness(host.self());
         BlockingQueue<Optional<LogChain>> answers = new LinkedBlockingQueue<>();
         List<CompletableFuture<Optional<LogChain>>> calls = new ArrayList<>();
         CompletableFuture<Optional<LogChain>> own =

@@ -24,7 +24,10 @@ record HostConnections(GrpcPeerCalls peers, EngineTransport transport, ControlSt
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 
     static HostConnections of(
-            ClusterId cluster, Function<String, ManagedChannel> connect, AddressBook addresses, NodeExecutors executors) {
+            ClusterId cluster,
+            Function<String, ManagedChannel> connect,
+            AddressBook addresses,
+            NodeExecutors executors) {
         ControlStreams control = new ControlStreams(cluster, connect, executors.scheduler(), executors.workers());
         return new HostConnections(
                 new GrpcPeerCalls(cluster, PEER_TIMEOUT, connect, addresses, Optional.of(control))

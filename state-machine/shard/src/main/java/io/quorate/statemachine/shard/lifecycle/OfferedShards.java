@@ -40,8 +40,8 @@ final class OfferedShards {
     /** A replica is a witness, or none, from its first moment to its last. */
     static void checkSameKind(PeerId self, ShardDescriptor begun, ShardDescriptor wanted) throws IOException {
         if (!begun.consensus().equals(wanted.consensus())) {
-            throw new IOException(self + " has begun shard " + begun.shard() + " with consensus "
-                    + begun.consensus() + ", not " + wanted.consensus());
+            throw new IOException(self + " has begun shard " + begun.shard() + " with consensus " + begun.consensus()
+                    + ", not " + wanted.consensus());
         }
         boolean witness = begun.isWitness(self);
         if (witness != wanted.isWitness(self)) {

@@ -151,8 +151,9 @@ public final class PreloadTable {
         end(descriptor.groupId());
         Optional<String> sealed = directory.firstState(descriptor.groupId()).fingerprint();
         if (!sealed.equals(fingerprint)) {
-            throw new IOException("shard " + descriptor.shard() + " begins with the state "
-                    + fingerprint.orElse("that is empty") + ", and " + directory.self() + " has " + sealed.orElse("none"));
+            throw new IOException(
+                    "shard " + descriptor.shard() + " begins with the state " + fingerprint.orElse("that is empty")
+                            + ", and " + directory.self() + " has " + sealed.orElse("none"));
         }
     }
 

@@ -74,12 +74,7 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
             if (table.size() > FEW_SHARDS && !state.keepsOwnState()) {
                 stores.resumeWith((live, checkpoint, onDamage) -> host.idleStores()
                         .resumeAsleep(
-                                host.storesOf(descriptor),
-                                live,
-                                checkpoint,
-                                onDamage,
-                                manager,
-                                shard::storeFailed));
+                                host.storesOf(descriptor), live, checkpoint, onDamage, manager, shard::storeFailed));
             }
         }
         return new ServedReplicas.Served(

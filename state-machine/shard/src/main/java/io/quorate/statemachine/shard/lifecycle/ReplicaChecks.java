@@ -53,8 +53,7 @@ final class ReplicaChecks {
 
     /** Returns the factory for a replica that is about to be opened. */
     ReplicaStores storesOf(ShardDescriptor shard) {
-        return new ReplicaStores(
-                shard, host.storesOf(shard), host.directory().live(shard.groupId()), this);
+        return new ReplicaStores(shard, host.storesOf(shard), host.directory().live(shard.groupId()), this);
     }
 
     /** Takes over the check of a replica's checkpoint, or returns false if the caller has to do it now. */

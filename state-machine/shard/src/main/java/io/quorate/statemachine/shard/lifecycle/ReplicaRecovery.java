@@ -312,8 +312,7 @@ public final class ReplicaRecovery {
 
     private void fetchWithinRoom(ShardDescriptor old, CombinedLog log, LogSalvage.Entries into) throws IOException {
         try {
-            readable.fetch(
-                    old.groupId(), log, new RebuildRoom(host.self().node(), host.disk()::measure, into));
+            readable.fetch(old.groupId(), log, new RebuildRoom(host.self().node(), host.disk()::measure, into));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -472,7 +471,6 @@ public final class ReplicaRecovery {
     }
 
     private StateStoreFactory storesOf(ShardDescriptor shard) {
-        return OwnStores.of(
-                host.settings().stores(), host.settings().newApplication(shard.application()), shard);
+        return OwnStores.of(host.settings().stores(), host.settings().newApplication(shard.application()), shard);
     }
 }

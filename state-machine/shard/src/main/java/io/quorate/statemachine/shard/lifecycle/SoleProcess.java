@@ -171,9 +171,7 @@ final class SoleProcess implements AddressExchange.Owner {
     }
 
     private Optional<String> lostByFacts() {
-        return authority.facts().lost().contains(self)
-                ? Optional.of(identity.declaredLost())
-                : Optional.empty();
+        return authority.facts().lost().contains(self) ? Optional.of(identity.declaredLost()) : Optional.empty();
     }
 
     @Override
@@ -233,10 +231,7 @@ final class SoleProcess implements AddressExchange.Owner {
                         "its node was declared lost, so the cluster may lack its last writes before the recovery, and lacks all writes after the recovery");
             }
         } catch (IOException e) {
-            log.error(
-                    "[{}] keep this data directory; the next start tries again to set its replicas aside",
-                    self,
-                    e);
+            log.error("[{}] keep this data directory; the next start tries again to set its replicas aside", self, e);
         }
     }
 

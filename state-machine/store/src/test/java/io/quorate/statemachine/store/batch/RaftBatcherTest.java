@@ -1,8 +1,8 @@
 package io.quorate.statemachine.store.batch;
 
-import io.quorate.statemachine.client.SendingThread;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.client.SendingThread;
 import io.quorate.statemachine.host.AppendListener;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;

@@ -112,14 +112,14 @@ record ClassPatch(String className) {
         ConstantPoolBuilder pool = out.constantPool();
         List<LoadableConstantEntry> arguments =
                 new ArrayList<>(site.invokedynamic().bootstrap().arguments());
-        arguments.replaceAll(argument -> argument instanceof MethodHandleEntry handle
-                        && isRedirected(handle.reference())
-                ? pool.methodHandleEntry(
-                        handle.kind(),
-                        pool.methodRefEntry(
-                                pool.classEntry(MACHINE_CLASS),
-                                handle.reference().nameAndType()))
-                : argument);
+        arguments.replaceAll(
+                argument -> argument instanceof MethodHandleEntry handle && isRedirected(handle.reference())
+                        ? pool.methodHandleEntry(
+                                handle.kind(),
+                                pool.methodRefEntry(
+                                        pool.classEntry(MACHINE_CLASS),
+                                        handle.reference().nameAndType()))
+                        : argument);
         out.invokedynamic(pool.invokeDynamicEntry(
                 pool.bsmEntry(site.invokedynamic().bootstrap().bootstrapMethod(), arguments),
                 site.invokedynamic().nameAndType()));
