@@ -38,7 +38,7 @@ class PurgedFirstEntryTest {
 
             ManagedShard leader = cluster.leader(shard);
             LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
-            for (int i = 0; i < 30; i++) { // more than the entries that are kept before a checkpoint
+            for (int i = 0; i < 850; i++) { // more than is kept for an absent member, but less than a segment
                 leader.append(record, WriteConcern.MAJORITY, TIMEOUT).join();
             }
             leader.checkpoint(TIMEOUT).join();
