@@ -7,6 +7,7 @@
 # level 10, 3566c99a the formats that release 0.5 added, be04a62b those of release 0.6, level-11 migrations and tables, dd172a67
 # the tables, archives, backups and standbys of release 0.7, level-13 the counts of messages, their losses and corrected rows,
 # 491cf1a4 the messages and the backfill of release 0.8, and f9362398 the callers, journals, renames and drops of release 0.9.
+# f9362398-moves has the moves of replicas that release 0.9 left unfinished; give it the BUILD f9362398.
 # Any other NAME needs a program in writer, and a line of its own below.
 set -eu
 
@@ -37,6 +38,7 @@ case $name in
         set -- WriteData EngineData OperationsData ReleaseNineData RewindData RelabelData CallerData LastingCertificates \
             Purses Parcels Stalls Shelves
         ;;
+    f9362398-moves) main=UnfinishedMoves applications=Turnstile && set -- WriteData EngineData OperationsData UnfinishedMoves Turnstile ;;
     *) echo "write-data.sh: no program writes the fixture $name. Add one to writer, and name it in this script." >&2 && exit 2 ;;
 esac
 for class; do

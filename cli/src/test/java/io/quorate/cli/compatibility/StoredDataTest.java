@@ -72,6 +72,9 @@ class StoredDataTest {
     /** The data of release 0.9. */
     private static final Path RELEASE_NINE = Baselines.DIRECTORY.resolve("f9362398/data.zip");
 
+    /** The moves of replicas that release 0.9 left unfinished. */
+    private static final Path UNFINISHED_MOVES = Baselines.DIRECTORY.resolve("f9362398-moves/data.zip");
+
     /** The data of feature level 11, with tables. */
     private static final Path LEVEL_ELEVEN = Baselines.DIRECTORY.resolve("level-11/data.zip");
 
@@ -91,6 +94,7 @@ class StoredDataTest {
                                         RELEASE_SEVEN,
                                         RELEASE_EIGHT,
                                         RELEASE_NINE,
+                                        UNFINISHED_MOVES,
                                         LEVEL_ELEVEN,
                                         LEVEL_THIRTEEN)
                                 .contains(zip))
@@ -148,6 +152,12 @@ class StoredDataTest {
     @Tag("integration")
     void theCallersJournalsRenamesAndDropsOfRelease09KeepTheirMeaningAndItsRewindFinishes() throws IOException {
         runChecks(RELEASE_NINE);
+    }
+
+    @Test
+    @Tag("integration")
+    void theMovesThatRelease09LeftUnfinishedEndOnTheNodesThatItChose() throws IOException {
+        runChecks(UNFINISHED_MOVES);
     }
 
     @Test
