@@ -81,7 +81,7 @@ class SkipReplayTest {
             SkipMark skipped = new SkipMark(applied, 1, SkipMark.State.SKIPPED, 0);
 
             for (int i = 0; i < 2; i++) {
-                assertThatThrownBy(() -> cluster.host(node).shards().settleEntry(shard.groupId(), skipped))
+                assertThatThrownBy(() -> cluster.host(node).shards().entries().settle(shard.groupId(), skipped))
                         .isInstanceOfSatisfying(
                                 SkipRefusedException.class,
                                 refusal -> assertThat(refusal.kind()).isEqualTo(SkipRefusedException.Kind.DIVERGED));
@@ -145,7 +145,7 @@ class SkipReplayTest {
         parkAtWhatWasApplied(
                 SkipReplayTest::losePower,
                 (cluster, shard, poison) -> assertThatThrownBy(
-                                () -> cluster.host("n1").shards().holdEntry(shard.groupId(), poison, 1))
+                                () -> cluster.host("n1").shards().entries().hold(shard.groupId(), poison, 1))
                         .isInstanceOf(SkipRefusedException.class)
                         .hasMessageContaining("it may have applied it"));
     }
@@ -157,7 +157,7 @@ class SkipReplayTest {
         parkAtWhatWasApplied(
                 SkipReplayTest::loseFloor,
                 (cluster, shard, poison) -> assertThat(
-                                cluster.host("n1").shards().holdEntry(shard.groupId(), poison, 1))
+                                cluster.host("n1").shards().entries().hold(shard.groupId(), poison, 1))
                         .isPresent());
     }
 
@@ -213,11 +213,11 @@ class SkipReplayTest {
             losePower(current, earlier);
             cluster.start("n1");
             awaitParked(cluster.shard("n1", shard));
-            assertThat(cluster.host("n1").shards().holdEntry(shard.groupId(), poison, 1))
+            assertThat(cluster.host("n1").shards().entries().hold(shard.groupId(), poison, 1))
                     .isPresent();
             cluster.host("n1")
                     .shards()
-                    .settleEntry(shard.groupId(), new SkipMark(poison, 1, SkipMark.State.RELEASED, 0));
+                    .entries().settle(shard.groupId(), new SkipMark(poison, 1, SkipMark.State.RELEASED, 0));
 
             fails.set(false);
             cluster.stop("n1");
@@ -230,7 +230,7 @@ class SkipReplayTest {
             losePower(current, earlier);
             cluster.start("n1");
             awaitParked(cluster.shard("n1", shard));
-            assertThatThrownBy(() -> cluster.host("n1").shards().holdEntry(shard.groupId(), poison, 2))
+            assertThatThrownBy(() -> cluster.host("n1").shards().entries().hold(shard.groupId(), poison, 2))
                     .isInstanceOf(SkipRefusedException.class)
                     .hasMessageContaining("it may have applied it");
         }
@@ -248,12 +248,12 @@ class SkipReplayTest {
             Lsn poison = before.next();
             cluster.leader(shard).append(record("poison"), WriteConcern.MAJORITY, Duration.ofSeconds(1));
             assertThat(awaitParked(cluster.shard("n1", shard))).contains("failed at entry " + poison);
-            assertThatThrownBy(() -> cluster.host("n1").shards().holdEntry(shard.groupId(), before, 1))
+            assertThatThrownBy(() -> cluster.host("n1").shards().entries().hold(shard.groupId(), before, 1))
                     .isInstanceOf(SkipRefusedException.class)
                     .hasMessageContaining("has applied entry " + before);
             HaltedEntry parked = cluster.host("n1")
                     .shards()
-                    .holdEntry(shard.groupId(), poison, 1)
+                    .entries().hold(shard.groupId(), poison, 1)
                     .orElseThrow();
             assertThat(parked.lsn()).isEqualTo(poison);
 
@@ -262,14 +262,14 @@ class SkipReplayTest {
             assertThat(awaitParked(cluster.shard("n1", shard))).contains("entry " + poison + " is held");
             assertThat(cluster.host("n1")
                             .shards()
-                            .holdEntry(shard.groupId(), poison, 1)
+                            .entries().hold(shard.groupId(), poison, 1)
                             .orElseThrow()
                             .checksum())
                     .isEqualTo(parked.checksum());
 
             cluster.host("n1")
                     .shards()
-                    .settleEntry(shard.groupId(), new SkipMark(poison, 1, SkipMark.State.SKIPPED, parked.checksum()));
+                    .entries().settle(shard.groupId(), new SkipMark(poison, 1, SkipMark.State.SKIPPED, parked.checksum()));
             Lsn behind = ((Committed) Awaitility.await("it goes on")
                             .atMost(PATIENCE)
                             .until(

@@ -136,7 +136,7 @@ class SkipEntryTest extends PoisonedShard {
     }
 
     private static List<Lsn> skipsKnownTo(QuorateNode node, UUID group) {
-        return node.host().orElseThrow().shards().entryMarks(group).stream()
+        return node.host().orElseThrow().shards().entries().marks(group).stream()
                 .filter(mark -> mark.state() == SkipMark.State.SKIPPED)
                 .map(SkipMark::lsn)
                 .toList();
@@ -201,7 +201,7 @@ class SkipEntryTest extends PoisonedShard {
             assertRefused(admin, mistyped, "no replica is halted at entry " + mistyped, "n2 is not halted");
             for (String node : List.of("n1", "n2", "n3")) {
                 UUID group = replica(node).descriptor().groupId();
-                assertThat(nodes.host(node).shards().entryMarks(group)).isEmpty();
+                assertThat(nodes.host(node).shards().entries().marks(group)).isEmpty();
             }
             commit(client.shard(SHARD), "goes on");
             commit(client.shard(SHARD), "and on");

@@ -181,7 +181,7 @@ class UnlistedSurvivorTest {
         kept.forEach(shard -> cluster.put(shard, 0, 1, "n2"));
         UUID group = cluster.admin.find(raft).groupId();
         SkipMark skipped = new SkipMark(new Lsn(1000), 1, SkipMark.State.SKIPPED, 7);
-        cluster.host("n2").shards().settleEntry(group, skipped);
+        cluster.host("n2").shards().entries().settle(group, skipped);
         ShardHost seed = cluster.host("n3").shards();
         await(() -> seed.addresses().peers().size() == 3
                 && seed.authority().membersOf(gone).peers().size() == 1);
@@ -211,7 +211,7 @@ class UnlistedSurvivorTest {
             admin.typed().createShard(gone, KvApplication.NAME, List.of(), 2, LossScenario.PAXOS);
             kept.forEach(shard -> admin.addPeer(shard, cluster.nodes.address("n3"), true));
         }
-        assertThat(seed.entryMarks(group)).containsExactly(skipped);
+        assertThat(seed.entries().marks(group)).containsExactly(skipped);
         assertThat(seed.authority().problems()).isEmpty();
         letTheLostMetadataRemove(raft);
         try (QuorateClient client = cluster.nodes.client()) {

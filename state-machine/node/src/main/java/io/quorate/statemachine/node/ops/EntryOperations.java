@@ -43,7 +43,7 @@ final class EntryOperations {
 
     /** Answers with where the replica is parked, if it is, and promises nothing. */
     static SkipOps.Halt look(ShardHost shards, UUID group) {
-        return halt(shards.parkedEntry(group));
+        return halt(shards.entries().halted(group));
     }
 
     private static SkipOps.Halt halt(Optional<HaltedEntry> at) {
@@ -57,12 +57,12 @@ final class EntryOperations {
 
     static SkipOps.Held hold(ShardHost shards, UUID group, SkipMark mark) {
         return new SkipOps.Held(
-                halt(run(() -> shards.holdEntry(group, mark.lsn(), mark.attempt()))), members(shards, group));
+                halt(run(() -> shards.entries().hold(group, mark.lsn(), mark.attempt()))), members(shards, group));
     }
 
     static SkipOps.Settled settle(ShardHost shards, UUID group, SkipMark mark) {
         return run(() -> {
-            shards.settleEntry(group, mark);
+            shards.entries().settle(group, mark);
             return new SkipOps.Settled(mark.lsn(), members(shards, group));
         });
     }
@@ -82,7 +82,7 @@ final class EntryOperations {
      * @throws AdminException {@code BEHIND} if it must be told first
      */
     static void checkTold(ShardHost shards, UUID group, List<Lsn> told) {
-        for (SkipMark mark : shards.entryMarks(group)) {
+        for (SkipMark mark : shards.entries().marks(group)) {
             if (mark.state() == SkipMark.State.HELD) {
                 throw new AdminException(
                         "BEHIND",

@@ -225,7 +225,7 @@ final class StatusOperation {
                                 now.totalBytes(),
                                 now.retries(),
                                 now.stalled())),
-                host.parkedEntry(descriptor.groupId()).map(HaltedEntry::lsn),
+                host.entries().halted(descriptor.groupId()).map(HaltedEntry::lsn),
                 status.neededIndex());
     }
 

@@ -92,7 +92,7 @@ class SkipReconcilerTest {
     }
 
     private static List<SkipMark.State> states(QuorateNode node, SkipRecord record) {
-        return node.host().orElseThrow().shards().entryMarks(record.group()).stream()
+        return node.host().orElseThrow().shards().entries().marks(record.group()).stream()
                 .map(SkipMark::state)
                 .toList();
     }

@@ -15,9 +15,7 @@ import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.statemachine.shard.salvage.Warrant;
 import io.quorate.statemachine.store.apply.ReplicaDriver;
-import io.quorate.statemachine.store.apply.SkipMark;
 import io.quorate.statemachine.store.health.DiskGuard;
-import io.quorate.statemachine.store.health.HaltedEntry;
 import io.quorate.statemachine.store.health.ReplicaHealth;
 import io.quorate.statemachine.store.hosted.ManagedShard;
 import io.quorate.statemachine.store.hosted.ShardDirectory;
@@ -35,7 +33,6 @@ import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.ReplicaStore;
 import io.quorate.wal.engine.Ticker;
 import io.quorate.wal.engine.TransferBudget;
-import io.quorate.wal.log.Lsn;
 import io.quorate.wal.resource.BacklogRoom;
 import io.quorate.wal.resource.HeapShares;
 import io.quorate.wal.resource.WatchRoom;
@@ -364,40 +361,13 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return alone.lossNotice();
     }
 
-    /**
-     * Promises durably that this replica does nothing with an entry until {@link #settleEntry}.
-     *
-     * @return the entry at which its application halted it, if any
-     * @throws io.quorate.statemachine.store.apply.SkipRefusedException
-     *     if the entry may have been applied here, or the shard is not served here
-     */
-    public Optional<HaltedEntry> holdEntry(UUID group, Lsn lsn, int attempt) throws IOException {
-        return lives.holdEntry(group, lsn, attempt);
-    }
-
-    /** Returns the entry at which a replica is halted by its application or by a hold. */
-    public Optional<HaltedEntry> parkedEntry(UUID group) {
-        return lives.served().find(group).flatMap(hosted -> hosted.skips().parked());
+    public HostedEntries entries() {
+        return new HostedEntries(lives);
     }
 
     /** Returns whether a replica has stopped applying or logging entries. */
     public boolean isHalted(UUID group) {
         return lives.served().health(group).flatMap(ReplicaHealth::problem).isPresent();
-    }
-
-    /** Returns what a replica was told about single entries; nothing if it is not served. */
-    public Collection<SkipMark> entryMarks(UUID group) {
-        return lives.served().find(group).map(hosted -> hosted.skips().marks()).orElse(List.of());
-    }
-
-    /**
-     * Stores the decision on an entry, and lets a replica that was halted at it continue; may be repeated.
-     *
-     * @throws io.quorate.statemachine.store.apply.SkipRefusedException
-     *     if the entry was applied here although it is to be skipped; the replica is halted permanently
-     */
-    public void settleEntry(UUID group, SkipMark mark) throws IOException {
-        lives.settleEntry(group, mark);
     }
 
     public HostSpace space() {

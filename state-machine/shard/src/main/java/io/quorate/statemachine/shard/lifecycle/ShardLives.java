@@ -348,13 +348,13 @@ final class ShardLives {
         }
     }
 
-    /** As {@link ShardHost#holdEntry}. */
+    /** As {@link HostedEntries#hold}. */
     synchronized Optional<HaltedEntry> holdEntry(UUID group, Lsn lsn, int attempt) throws IOException {
         Served shard = served.find(group).orElseThrow(() -> new SkipRefusedException("does not serve it", true));
         return shard.skips().hold(lsn, attempt);
     }
 
-    /** As {@link ShardHost#settleEntry}. */
+    /** As {@link HostedEntries#settle}. */
     synchronized void settleEntry(UUID group, SkipMark mark) throws IOException {
         Served shard = served.find(group).orElse(null);
         if (shard == null) {
