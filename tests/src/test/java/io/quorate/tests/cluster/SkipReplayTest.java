@@ -217,7 +217,8 @@ class SkipReplayTest {
                     .isPresent();
             cluster.host("n1")
                     .shards()
-                    .entries().settle(shard.groupId(), new SkipMark(poison, 1, SkipMark.State.RELEASED, 0));
+                    .entries()
+                    .settle(shard.groupId(), new SkipMark(poison, 1, SkipMark.State.RELEASED, 0));
 
             fails.set(false);
             cluster.stop("n1");
@@ -253,7 +254,8 @@ class SkipReplayTest {
                     .hasMessageContaining("has applied entry " + before);
             HaltedEntry parked = cluster.host("n1")
                     .shards()
-                    .entries().hold(shard.groupId(), poison, 1)
+                    .entries()
+                    .hold(shard.groupId(), poison, 1)
                     .orElseThrow();
             assertThat(parked.lsn()).isEqualTo(poison);
 
@@ -262,14 +264,16 @@ class SkipReplayTest {
             assertThat(awaitParked(cluster.shard("n1", shard))).contains("entry " + poison + " is held");
             assertThat(cluster.host("n1")
                             .shards()
-                            .entries().hold(shard.groupId(), poison, 1)
+                            .entries()
+                            .hold(shard.groupId(), poison, 1)
                             .orElseThrow()
                             .checksum())
                     .isEqualTo(parked.checksum());
 
             cluster.host("n1")
                     .shards()
-                    .entries().settle(shard.groupId(), new SkipMark(poison, 1, SkipMark.State.SKIPPED, parked.checksum()));
+                    .entries()
+                    .settle(shard.groupId(), new SkipMark(poison, 1, SkipMark.State.SKIPPED, parked.checksum()));
             Lsn behind = ((Committed) Awaitility.await("it goes on")
                             .atMost(PATIENCE)
                             .until(

@@ -163,7 +163,8 @@ public final class RecoveryOperations implements NodeModule {
         ShardHost host = node.shards();
         List<SkipRecord> skips = all.stream()
                 .map(SurvivingReplica::shard)
-                .flatMap(shard -> host.entries().marks(shard.groupId()).stream().map(mark -> SkipRecord.of(shard, mark)))
+                .flatMap(
+                        shard -> host.entries().marks(shard.groupId()).stream().map(mark -> SkipRecord.of(shard, mark)))
                 .toList();
         return new NodeKnowledge(
                 host.addresses().peers(),
