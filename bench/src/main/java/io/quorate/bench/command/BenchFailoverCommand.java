@@ -79,7 +79,7 @@ final class BenchFailoverCommand extends MeasuringCommand {
     private BenchNodes nodes;
 
     @Override
-    BenchResult measure() throws IOException, InterruptedException {
+    protected BenchResult measure() throws IOException, InterruptedException {
         FailoverBenchmark benchmark =
                 checked("", () -> new FailoverBenchmark(disturbance, rounds, warmup, calm, preset, output::progress));
         List<Consensus> measured = engines.withLeader();

@@ -48,7 +48,7 @@ final class BenchGossipCommand extends MeasuringCommand {
     private BenchNodes nodes;
 
     @Override
-    BenchResult measure() throws IOException, InterruptedException {
+    protected BenchResult measure() throws IOException, InterruptedException {
         GossipBenchmark benchmark = new GossipBenchmark(entries, valueBytes, duration, output::progress);
         return benchmark.run(nodes.launch("gossip"));
     }

@@ -78,7 +78,7 @@ final class BenchGrowthCommand extends MeasuringCommand {
     private BenchNodes nodes;
 
     @Override
-    BenchResult measure() throws IOException, InterruptedException {
+    protected BenchResult measure() throws IOException, InterruptedException {
         var sizes = checked("--shards and --keys: ", () -> GrowthBenchmark.Size.steps(shards, keys));
         GrowthBenchmark benchmark = new GrowthBenchmark(sizes, preset, warmup, duration, output::progress);
         List<GrowthReport.Step> steps = new ArrayList<>();

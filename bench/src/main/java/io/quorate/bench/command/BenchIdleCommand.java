@@ -72,7 +72,7 @@ final class BenchIdleCommand extends MeasuringCommand {
     private BenchNodes nodes;
 
     @Override
-    BenchResult measure() throws IOException, InterruptedException {
+    protected BenchResult measure() throws IOException, InterruptedException {
         IdleBenchmark benchmark =
                 checked("--shards: ", () -> new IdleBenchmark(shards, preset, settle, duration, output::progress));
         IdleReport report = new IdleReport(List.of(), List.of(), List.of());

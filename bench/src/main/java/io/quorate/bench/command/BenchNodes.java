@@ -8,7 +8,7 @@ import java.util.List;
 import picocli.CommandLine.Option;
 
 /** How the nodes of a measurement run, and where they keep their files. A mixin. */
-final class BenchNodes {
+public final class BenchNodes {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
@@ -35,28 +35,28 @@ final class BenchNodes {
             description = "One more option for each node's JVM; may be repeated. Default: none.")
     private List<String> jvmArgs = new ArrayList<>();
 
-    Path directory() {
+    public Path directory() {
         return directory.toAbsolutePath();
     }
 
     /** A new directory there, of this process alone. */
-    Path directory(String benchmark) {
+    public Path directory(String benchmark) {
         return directory()
                 .resolve("bench-" + benchmark + "-" + ProcessHandle.current().pid());
     }
 
-    boolean keep() {
+    public boolean keep() {
         return keep;
     }
 
     /** Of each node's JVM. */
-    List<String> arguments() {
+    public List<String> arguments() {
         List<String> arguments = new ArrayList<>(List.of("-Xmx" + heap));
         arguments.addAll(jvmArgs);
         return arguments;
     }
 
-    LaunchSettings launch(String benchmark) {
+    public LaunchSettings launch(String benchmark) {
         return new LaunchSettings(directory(benchmark), keep, arguments());
     }
 }

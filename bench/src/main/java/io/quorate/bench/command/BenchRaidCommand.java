@@ -71,7 +71,7 @@ final class BenchRaidCommand extends MeasuringCommand {
     private BenchNodes nodes;
 
     @Override
-    BenchResult measure() throws IOException, InterruptedException {
+    protected BenchResult measure() throws IOException, InterruptedException {
         RaidBenchmark benchmark = new RaidBenchmark(
                 stripes.form(),
                 new RaidBenchmark.Extent((long) fileMib << 20, rounds, warmup, bytesPerSecond, duration),

@@ -69,7 +69,7 @@ final class BenchShipCommand extends MeasuringCommand {
     private BenchNodes nodes;
 
     @Override
-    BenchResult measure() throws IOException, InterruptedException {
+    protected BenchResult measure() throws IOException, InterruptedException {
         ShipBenchmark benchmark = new ShipBenchmark(
                 new ShipBenchmark.Load(entries, valueBytes, rounds, duration, compression, batches.batching()),
                 output::progress);

@@ -74,7 +74,7 @@ final class BenchTierCommand extends MeasuringCommand {
     private BenchNodes nodes;
 
     @Override
-    BenchResult measure() throws IOException, InterruptedException {
+    protected BenchResult measure() throws IOException, InterruptedException {
         if (stripes.form().redundancy().failuresSurvived() == 0) {
             throw new CommandFailure(ExitCode.USAGE, "--redundancy: log is not kept without redundancy");
         }

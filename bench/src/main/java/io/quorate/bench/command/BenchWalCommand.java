@@ -70,7 +70,7 @@ final class BenchWalCommand extends MeasuringCommand {
     private Path directory;
 
     @Override
-    BenchResult measure() throws IOException, InterruptedException {
+    protected BenchResult measure() throws IOException, InterruptedException {
         WalBenchmark benchmark =
                 new WalBenchmark(writers, valueBytes, duration, rounds, (long) logMib << 20, output::progress);
         Path files = directory

@@ -14,14 +14,14 @@ import picocli.CommandLine.Spec;
 
 /** Runs a benchmark, and prints its result as text or JSON. */
 @Command(sortOptions = false)
-abstract class MeasuringCommand implements Callable<Integer> {
+public abstract class MeasuringCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
     @Mixin
-    Output output;
+    protected Output output;
 
-    abstract BenchResult measure() throws IOException, InterruptedException;
+    protected abstract BenchResult measure() throws IOException, InterruptedException;
 
     @Override
     public final Integer call() throws IOException, InterruptedException {
@@ -32,7 +32,7 @@ abstract class MeasuringCommand implements Callable<Integer> {
     }
 
     /** Turns a constructor's objection to the options into a usage error. */
-    final <T> T checked(String prefix, Supplier<T> constructor) {
+    protected final <T> T checked(String prefix, Supplier<T> constructor) {
         try {
             return constructor.get();
         } catch (IllegalArgumentException e) {

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Prints one result as text or JSON, and writes it to files as JSON and HTML. A mixin. */
-final class ReportOutput {
+public final class ReportOutput {
     private static final String STANDARD_OUTPUT = "-";
 
     @Spec(Spec.Target.MIXEE)
@@ -36,7 +36,7 @@ final class ReportOutput {
     private Path htmlFile;
 
     /** The files are written even if standard output fails, because a measurement takes long to repeat. */
-    void print(String text, String json, Supplier<String> html) throws IOException {
+    public void print(String text, String json, Supplier<String> html) throws IOException {
         boolean printsJson = printsJson();
         try {
             Output.line(spec, printsJson ? json : text);
@@ -58,7 +58,7 @@ final class ReportOutput {
         return Confirmation.of(printsJson());
     }
 
-    void progress(String line) {
+    public void progress(String line) {
         spec.commandLine().getErr().println(TerminalText.message(line));
         spec.commandLine().getErr().flush();
     }

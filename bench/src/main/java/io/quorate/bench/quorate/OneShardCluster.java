@@ -109,7 +109,7 @@ public final class OneShardCluster implements KeyValueCluster {
         admin.typed().transferLeadership(SHARD, new NodeId(NodeProcesses.name(server + 1)));
     }
 
-    ShardClient shard() {
+    public ShardClient shard() {
         return target.shards().get(0);
     }
 

@@ -5,21 +5,21 @@ import io.quorate.bench.load.Workload;
 import java.util.Locale;
 
 /** Numbers and workloads as people read them. */
-final class Figures {
+public final class Figures {
     private Figures() {}
 
     /** 8, 1,143, 82,000: a count, or a rate per second. */
-    static String count(double value) {
+    public static String count(double value) {
         return String.format(Locale.ROOT, value < 10 && value != Math.rint(value) ? "%,.1f" : "%,.0f", value);
     }
 
     /** Three significant digits, without a unit: 0.871, 4.26, 1,234. */
-    static String millis(double millis) {
+    public static String millis(double millis) {
         String format = millis >= 100 ? "%,.0f" : millis >= 10 ? "%.1f" : millis >= 1 ? "%.2f" : "%.3f";
         return String.format(Locale.ROOT, format, millis);
     }
 
-    static String ratio(double ratio) {
+    public static String ratio(double ratio) {
         return String.format(Locale.ROOT, ratio >= 10 ? "%.1f\u00d7" : "%.2f\u00d7", ratio);
     }
 
@@ -27,15 +27,15 @@ final class Figures {
         return String.format(Locale.ROOT, "%.0f %%", share * 100);
     }
 
-    static String cores(double cores) {
+    public static String cores(double cores) {
         return String.format(Locale.ROOT, "%.2f", cores);
     }
 
-    static String seconds(double seconds) {
+    public static String seconds(double seconds) {
         return String.format(Locale.ROOT, "%.0f s", seconds);
     }
 
-    static String bytes(long bytes) {
+    public static String bytes(long bytes) {
         if (bytes >= 1 << 20 && bytes % (1 << 20) == 0) {
             return (bytes >> 20) + " MiB";
         }

@@ -30,7 +30,7 @@ public final class HtmlReport extends ReportPage {
     }
 
     @Override
-    void write() {
+    protected void write() {
         SystemSummary subject = comparison.subject();
         page.element("h1", subject.system() + ": " + subject.workload().kind().label());
         page.element("p", Figures.workload(subject.workload()), "class", "lead");

@@ -12,7 +12,7 @@ import java.util.function.DoubleFunction;
  * @param lines from 0
  * @param shadeTo values of x below it lie on a shaded ground; NaN for none
  */
-record LineChart(String label, Axis x, Axis y, List<Line> lines, double shadeTo) {
+public record LineChart(String label, Axis x, Axis y, List<Line> lines, double shadeTo) {
     private static final double WIDTH = 720;
     private static final double HEIGHT = 300;
     private static final double LEFT = 64;
@@ -21,22 +21,22 @@ record LineChart(String label, Axis x, Axis y, List<Line> lines, double shadeTo)
     private static final double BOTTOM = 44;
 
     /** An axis, its name and how its marks are written. */
-    record Axis(Scale scale, String name, DoubleFunction<String> format) {}
+    public record Axis(Scale scale, String name, DoubleFunction<String> format) {}
 
     /**
      * One line.
      *
      * @param style a class of the page's style sheet that sets the colour
      */
-    record Line(String name, String style, List<Point> points) {}
+    public record Line(String name, String style, List<Point> points) {}
 
-    record Point(double x, double y) {}
+    public record Point(double x, double y) {}
 
-    LineChart {
+    public LineChart {
         lines = List.copyOf(lines);
     }
 
-    Markup markup() {
+    public Markup markup() {
         Markup svg = new Markup();
         svg.open("svg", "viewBox", "0 0 720 300", "role", "img", "aria-label", label);
         if (!Double.isNaN(shadeTo)) {

@@ -3,30 +3,30 @@ package io.quorate.bench.report;
 import java.util.Locale;
 
 /** Writes well-formed elements: every attribute value and text is escaped, every number written the same everywhere. */
-final class Markup {
+public final class Markup {
     private final StringBuilder out = new StringBuilder();
 
     /** Opens an element; attributes are names and values in turn. */
-    Markup open(String name, Object... attributes) {
+    public Markup open(String name, Object... attributes) {
         start(name, attributes);
         out.append('>');
         return this;
     }
 
-    Markup close(String name) {
+    public Markup close(String name) {
         out.append("</").append(name).append(">\n");
         return this;
     }
 
     /** An element without content. */
-    Markup empty(String name, Object... attributes) {
+    public Markup empty(String name, Object... attributes) {
         start(name, attributes);
         out.append("/>\n");
         return this;
     }
 
     /** An element with text. */
-    Markup element(String name, String text, Object... attributes) {
+    public Markup element(String name, String text, Object... attributes) {
         return open(name, attributes).text(text).close(name);
     }
 
@@ -36,7 +36,7 @@ final class Markup {
     }
 
     /** Markup made elsewhere, taken as it is. */
-    Markup add(Markup other) {
+    public Markup add(Markup other) {
         out.append(other.out);
         return this;
     }

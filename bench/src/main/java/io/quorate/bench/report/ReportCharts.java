@@ -22,7 +22,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /** The charts of a comparison. Each system keeps its colour in all of them. */
-final class ReportCharts {
+public final class ReportCharts {
     private static final int COLOURS = 6;
 
     private final Comparison comparison;
@@ -32,7 +32,7 @@ final class ReportCharts {
     }
 
     /** Style of the nth system, process or figure. */
-    static String style(int index) {
+    public static String style(int index) {
         return "c" + index % COLOURS;
     }
 

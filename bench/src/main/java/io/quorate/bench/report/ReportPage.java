@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /** The frame, tables and figures of every benchmark's self-contained HTML page. */
-abstract class ReportPage {
+public abstract class ReportPage {
     private static final String STYLE = "report.css";
 
-    final Markup page = new Markup();
+    protected final Markup page = new Markup();
 
     /** Writes the page's content. */
-    abstract void write();
+    protected abstract void write();
 
-    final String render(String title) {
+    protected final String render(String title) {
         page.open("html", "lang", "en", "xmlns", "http://www.w3.org/1999/xhtml");
         page.open("head").empty("meta", "charset", "utf-8");
         page.empty("meta", "name", "viewport", "content", "width=device-width, initial-scale=1");
@@ -29,7 +29,7 @@ abstract class ReportPage {
     }
 
     /** @param colours gives the style of each line of the legend, by its index */
-    final void figure(String title, List<String> legend, IntFunction<String> colours, Markup chart) {
+    protected final void figure(String title, List<String> legend, IntFunction<String> colours, Markup chart) {
         page.open("figure").element("figcaption", title);
         if (!legend.isEmpty()) {
             page.open("p", "class", "legend");
@@ -43,7 +43,7 @@ abstract class ReportPage {
     }
 
     /** The first row holds the headings. */
-    final void table(List<List<String>> rows) {
+    protected final void table(List<List<String>> rows) {
         page.open("div", "class", "scroll", "style", "margin-top: 16px").open("table");
         for (int row = 0; row < rows.size(); row++) {
             page.open("tr");

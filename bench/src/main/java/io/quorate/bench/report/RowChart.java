@@ -12,7 +12,7 @@ import java.util.function.DoubleFunction;
  * @param format how its marks are written
  * @param rows from top to bottom
  */
-record RowChart(String label, Scale scale, String axis, DoubleFunction<String> format, List<Row> rows) {
+public record RowChart(String label, Scale scale, String axis, DoubleFunction<String> format, List<Row> rows) {
     private static final double WIDTH = 720;
     private static final double LEFT = 150;
     private static final double RIGHT = 96;
@@ -29,23 +29,23 @@ record RowChart(String label, Scale scale, String axis, DoubleFunction<String> f
      * @param bars from, to and style of each; drawn first
      * @param marks single values, each with a name for the pointer
      */
-    record Row(String name, String value, List<Bar> bars, List<Mark> marks) {
-        Row {
+    public record Row(String name, String value, List<Bar> bars, List<Mark> marks) {
+        public Row {
             bars = List.copyOf(bars);
             marks = List.copyOf(marks);
         }
     }
 
     /** A bar; a thin one is a line on which marks stand. */
-    record Bar(double from, double to, String style, boolean thin, String name) {}
+    public record Bar(double from, double to, String style, boolean thin, String name) {}
 
-    record Mark(double at, String style, String name) {}
+    public record Mark(double at, String style, String name) {}
 
-    RowChart {
+    public RowChart {
         rows = List.copyOf(rows);
     }
 
-    Markup markup() {
+    public Markup markup() {
         double height = TOP + rows.size() * ROW + BOTTOM;
         Markup svg = new Markup();
         svg.open("svg", "viewBox", "0 0 720 " + Math.round(height), "role", "img", "aria-label", label);

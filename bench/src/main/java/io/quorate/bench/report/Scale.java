@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Maps values to 0..1 along an axis, and says where its marks stand. */
-final class Scale {
+public final class Scale {
     private static final int WANTED_TICKS = 5;
     /** Share of operations above which the last percentile of an axis in nines lies. */
     private static final double SMALLEST_REST = 1e-5;
@@ -27,14 +27,14 @@ final class Scale {
     }
 
     /** From min to at least max, ending at a round number. */
-    static Scale linear(double min, double max) {
+    public static Scale linear(double min, double max) {
         double top = max > min ? max : min + 1;
         double step = roundUp((top - min) / WANTED_TICKS);
         return new Scale(Kind.LINEAR, min, Math.ceil(top / step - 1e-9) * step);
     }
 
     /** From min to max exactly. */
-    static Scale exact(double min, double max) {
+    public static Scale exact(double min, double max) {
         return new Scale(Kind.LINEAR, min, max > min ? max : min + 1);
     }
 
@@ -50,7 +50,7 @@ final class Scale {
     }
 
     /** Position of a value, cut to the ends of the axis. */
-    double at(double value) {
+    public double at(double value) {
         double position = switch (kind) {
             case LINEAR -> (value - min) / (max - min);
             case LOG -> Math.log(Math.max(value, min) / min) / Math.log(max / min);

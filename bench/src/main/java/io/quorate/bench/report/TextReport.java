@@ -136,7 +136,7 @@ public final class TextReport {
     }
 
     /** Columns as wide as their widest cell; the first to the left, the others to the right. */
-    static String table(List<List<String>> rows) {
+    public static String table(List<List<String>> rows) {
         int columns = rows.get(0).size();
         int[] widths = new int[columns];
         for (List<String> row : rows) {
