@@ -10,7 +10,7 @@
   </parent>
   <artifactId>quorate-bench</artifactId>
   <name>Quorate bench</name>
-  <description>The benchmarks. As the last module of the command, it also builds the runnable jar and the distribution</description>
+  <description>The users' benchmarks. As the last module that ships, it also builds the distribution</description>
 
   <properties>
     <module.name>io.quorate.bench</module.name>
@@ -19,12 +19,6 @@
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
-    <!-- YCSB's workloads need only HdrHistogram. HTrace and Jackson 1 serve its command line, which is not used. -->
-    <dependency>
-      <groupId>site.ycsb</groupId>
-      <artifactId>core</artifactId>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -131,25 +125,11 @@
         </plugins>
       </build>
     </profile>
-    <!-- BenchCompareTest starts the SOFAJRaft server. This orders the build, and adds nothing to any class path. -->
-    <profile>
-      <id>release</id>
-      <dependencies>
-        <dependency>
-          <groupId>io.quorate</groupId>
-          <artifactId>quorate-bench-peers</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
   </profiles>
 
   <build>
     <plugins>
-      <!-- What ./quorate runs: a jar that names its class path, and beside it lib/ with everything on that path. -->
+      <!-- What the distribution runs: a jar that names its class path in lib/. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -163,6 +143,7 @@
             </manifest>
           </archive>
         </configuration>
+        <executions><execution><id>fixtures</id><goals><goal>test-jar</goal></goals></execution></executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -180,6 +161,7 @@
               <outputFile>${project.build.directory}/shipped-jars</outputFile>
             </configuration>
           </execution>
+          <!-- The tests of upgrades run a release from here. -->
           <execution>
             <id>launcher-lib</id>
             <phase>package</phase>

@@ -41,7 +41,7 @@ fi
 prefix=$(module)/target/quorate-$(module)
 set -- "$tree/$prefix"-*.jar
 for jar; do
-    case $jar in *-sources.jar | *-javadoc.jar) ;; *) set -- "$jar" ;; esac
+    case $jar in *-sources.jar | *-javadoc.jar | *-tests.jar) ;; *) set -- "$jar" ;; esac
 done
 [ -f "$1" ] || die "$tree has no $prefix-*.jar: run 'mvn -DskipTests package' there"
 echo "$1"

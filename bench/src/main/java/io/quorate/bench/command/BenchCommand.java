@@ -24,7 +24,9 @@ import picocli.CommandLine.Mixin;
             "  quorate         Quorate as it comes, application kv applying to RocksDB",
             "  ratis-defaults  bare Apache Ratis, its defaults, and nothing applied",
             "  ratis-tuned     the same, with settings that make small writes faster",
-            "--baseline measures the two ratis-* besides the system, twice each, and prints the ratios to them."
+            "--baseline measures the two ratis-* besides the system, twice each, and prints the ratios to them.",
+            "",
+            "The comparisons with other systems (compare, figures, ycsb) run only with the ./quorate of a clone."
         },
         footer = {
             "  quorate bench append --clients 256 --baseline --json bench.json --html bench.html",
@@ -35,9 +37,6 @@ import picocli.CommandLine.Mixin;
             BenchCommand.Append.class,
             BenchCommand.Read.class,
             BenchFailoverCommand.class,
-            BenchCompareCommand.class,
-            BenchFiguresCommand.class,
-            BenchYcsbCommand.class,
             BenchGrowthCommand.class,
             BenchIdleCommand.class,
             BenchGossipCommand.class,
@@ -46,7 +45,7 @@ import picocli.CommandLine.Mixin;
             BenchTierCommand.class,
             BenchWalCommand.class
         })
-public final class BenchCommand extends CommandGroup {
+public class BenchCommand extends CommandGroup {
     private static final String ON_A_CLUSTER =
             "With --workload, it fills a shard, measures that application, and checks its state. With --server, it loads"
                     + " that cluster on a scratch shard. Here --server has no default, and QUORATE_SERVER is ignored.";

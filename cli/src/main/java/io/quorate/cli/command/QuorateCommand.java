@@ -102,12 +102,21 @@ final class QuorateCommand extends CommandGroup {
         return named(SUBCOMMANDS, args).orElseGet(() -> {
             // Other jars add commands, as quorate-bench does. Built-in commands skip the search, which opens every jar.
             List<Class<?>> all = new ArrayList<>(SUBCOMMANDS);
-            ServiceLoader.load(CommandGroup.class, QuorateCommand.class.getClassLoader()).stream()
-                    .forEach(group -> all.add(group.type()));
+            all.addAll(addedCommands());
             Optional<List<Class<?>>> added = named(all, args);
             all.add(CompletionCommand.class);
             return added.orElse(all);
         });
+    }
+
+    /** A command that extends another takes its place. */
+    private static List<Class<?>> addedCommands() {
+        List<Class<?>> found = ServiceLoader.load(CommandGroup.class, QuorateCommand.class.getClassLoader()).stream()
+                .<Class<?>>map(ServiceLoader.Provider::type)
+                .toList();
+        return found.stream()
+                .filter(type -> found.stream().noneMatch(other -> other.getSuperclass() == type))
+                .toList();
     }
 
     private static Optional<List<Class<?>>> named(List<Class<?>> commands, String... args) {

@@ -16,7 +16,7 @@ class BomTest {
     @Test
     void itListsEveryPublishedModule() throws IOException {
         List<String> artifacts = new ArrayList<>();
-        for (String module : find("pom.xml", "(?m)^    <module>(?!tests<)(.*?)<")) {
+        for (String module : find("pom.xml", "(?m)^    <module>(?!tests<|bench/comparison<)(.*?)<")) {
             artifacts.addAll(find(module + "/pom.xml", "(?m)^  <artifactId>quorate-(.*?)<"));
         }
         assertThat(find("config/bom/pom.xml", "<artifactId>quorate-(.*?)<"))

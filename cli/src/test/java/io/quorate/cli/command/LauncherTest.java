@@ -59,11 +59,11 @@ class LauncherTest {
                 temp.resolve("fake-mvn"), """
                 #!/bin/sh
                 set -e
-                mkdir -p '%1$s/bench/target/lib'
-                cp '%2$s' '%1$s/bench/target/quorate-bench-1.0.jar'
-                cp '%2$s' '%1$s/bench/target/lib/quorate-wal-1.0.jar'
-                cp '%2$s' '%1$s/bench/target/lib/other-1.0.jar'
-                touch '%1$s/bench/target/quorate-bench-1.0-sources.jar'
+                mkdir -p '%1$s/bench/comparison/target/lib'
+                cp '%2$s' '%1$s/bench/comparison/target/quorate-bench-comparison-1.0.jar'
+                cp '%2$s' '%1$s/bench/comparison/target/lib/quorate-wal-1.0.jar'
+                cp '%2$s' '%1$s/bench/comparison/target/lib/other-1.0.jar'
+                touch '%1$s/bench/comparison/target/quorate-bench-comparison-1.0-sources.jar'
                 echo '[INFO] Building Quorate WAL 1.0    [3/9]'
                 echo run >> '%3$s'
                 """.formatted(root, temp.resolve("built.jar"), temp.resolve("runs")));

@@ -1,4 +1,0 @@
-/**
- * Takes Quorate's engines and other systems through the same phases, one cluster at a time.
- */
-package io.quorate.bench.compare;
