@@ -130,7 +130,9 @@ public final class QueryGuard {
         Level level = heap.level();
         long kept = heap.isConcurrent() ? 0 : provenBytes(level);
         if (isTooMuch(kept, (kept + level.freeBytes()) / KEPT_DIVISOR, level)) {
-            return objection("keeps at least " + (kept >> 20) + " MiB", level, true);
+            // Without room to copy, G1 leaves garbage in place, so growth in a nearly full heap proves nothing.
+            boolean hasRoom = level.freeBytes() >= level.capacityBytes() / FULL_DIVISOR;
+            return objection("keeps at least " + (kept >> 20) + " MiB", level, hasRoom);
         }
         if (heap.isConcurrent() && crowdsBusyHost(level)) {
             return objection("keeps too many rows", level, false);

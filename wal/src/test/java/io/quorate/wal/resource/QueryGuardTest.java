@@ -73,6 +73,14 @@ class QueryGuardTest implements HostHeap {
     }
 
     @Test
+    void growthInAHeapThatWasAlreadyNearlyFullIsLeftToASecondRun() {
+        leftMib = 800;
+
+        assertThat(scan(150, row -> leftMib++).orElseThrow())
+                .matches(objection -> objection.reason().startsWith("keeps at least") && !objection.proven());
+    }
+
+    @Test
     void aQueryThatKeepsAFifthOfTheFreeHeapIsStoppedWithoutAWait() {
         Objection objection = scan(2000, row -> leftMib++).orElseThrow();
 
