@@ -254,7 +254,7 @@ class UpgradeTest {
     @Test
     void theClusterIsRaisedOnceEveryNodeHasTheFeatureLevel() throws IOException {
         AdminService old = new AdminService((operation, json, principal) ->
-                CompletableFuture.completedFuture(Bytes.utf8("{\"featureLevels\":{\"oldest\":1,\"newest\":12},"
+                CompletableFuture.completedFuture(Bytes.utf8("{\"featureLevels\":{\"oldest\":1,\"newest\":13},"
                         + "\"node\":\"n9\",\"peer\":\"n9.0000000000000009\",\"address\":\"127.0.0.1:9\"}")));
         Server stranger = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addService(old)
@@ -284,7 +284,7 @@ class UpgradeTest {
                         .objectNode()
                         .put("peer", "n9.0000000000000009")
                         .put("address", "127.0.0.1:" + stranger.getPort());
-                registration.putObject("featureLevels").put("oldest", 1).put("newest", 12);
+                registration.putObject("featureLevels").put("oldest", 1).put("newest", 13);
                 client.call(address, "nodes.register", registration, LocalCluster.TIMEOUT);
 
                 assertThat(admin.typed()
