@@ -218,12 +218,9 @@ final class ClusterGateway implements AutoCloseable {
             return CompletableFuture.failedFuture(failure);
         }
         return routes.fresh().thenApply(reading -> {
-            reading.failure().ifPresent(unread -> {
-                throw ApiErrors.translate(unread);
-            });
             KnownRoute found = reading.get(name.value());
             if (found.route().isEmpty()) {
-                throw unknown;
+                throw reading.failure().map(ApiErrors::translate).orElse(unknown);
             }
             return Optional.of(found);
         });

@@ -256,7 +256,9 @@ public final class RouteCache {
         long askedNanos = nanos.getAsLong();
         try {
             List<KvEntry> entries = reader.get();
-            return last.get().next(entries, askedNanos, nanos.getAsLong());
+            RouteReading reading = last.get().next(entries, askedNanos, nanos.getAsLong());
+            reading.failure().ifPresent(damage -> log.error("a route cannot be read", damage));
+            return reading;
         } catch (RuntimeException | Error e) { // The waiters need an answer whatever has happened.
             if (e instanceof ReadUnavailableException || isStopped()) {
                 log.debug("the routes cannot be read now, so the known ones stay in use: {}", e.getMessage());

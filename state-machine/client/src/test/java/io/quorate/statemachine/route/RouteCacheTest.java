@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -80,6 +81,19 @@ class RouteCacheTest {
         reads.take().complete(stored(NEW));
         assertThat(running.join().byShard()).containsOnlyKeys(new ShardId("b"));
         assertThat(cache.recent(NAME).getNow(old).route()).contains(NEW);
+    }
+
+    @Test
+    void aDamagedRecordFailsTheReadingButHoldsUpNoOtherRoute() throws InterruptedException {
+        for (String damaged : List.of("{\"hash\": [", "{\"hash\": [\"not a name\"]}", "{}")) {
+            CompletableFuture<RouteReading> running = cache.fresh();
+            KvEntry other = new KvEntry(Bytes.utf8(RouteJson.PREFIX + "other"), Bytes.utf8(damaged), 7);
+            reads.take().complete(List.of(other, stored(NEW).getFirst()));
+
+            assertThat(running.join().routes()).isEqualTo(Map.of(NAME, NEW));
+            assertThat(running.join().failure().orElseThrow()).hasMessageContaining("route 'other' is damaged");
+            assertThat(running.join().askedNanos()).hasValue(0);
+        }
     }
 
     @Test
