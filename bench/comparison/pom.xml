@@ -31,8 +31,19 @@
       <id>fixtures</id>
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
-        <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><type>test-jar</type></dependency>
-        <dependency><groupId>io.quorate</groupId><artifactId>quorate-bench</artifactId><type>test-jar</type></dependency>
+        <!-- Without the exclusions, these jars would change the order of the class path in the manifest. -->
+        <dependency>
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-cli</artifactId>
+          <type>test-jar</type>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-bench</artifactId>
+          <type>test-jar</type>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
       </dependencies>
     </profile>
     <!-- BenchCompareTest starts the SOFAJRaft server. This orders the build, and adds nothing to any class path. -->
