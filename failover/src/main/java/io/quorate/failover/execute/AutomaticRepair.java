@@ -126,7 +126,7 @@ final class AutomaticRepair {
         }
     }
 
-    /** It uses the kinds of action that release 0.3 can read. Of repeated failures, the caller records only the first. */
+    /** The stored history has only the kinds of action of the planner. Of repeated failures, the caller records only the first. */
     private void addToHistory(ClusterCalls calls, ClusterRepair.Result result, Instant began) {
         ClusterRepair.Task task = result.task();
         Optional<Peer> refilled = calls.nodes(calls.deadline()).stream()

@@ -310,7 +310,7 @@ final class RosterChanges {
 
     /** Deletes a node's replica, unless that version of the roster or a later one has added it. */
     private ShardOps.Closed delete(Peer peer, ReplicaRoster current, long version) {
-        MemberOps.Drop drop = new MemberOps.Drop(shard, Optional.of(peer.id()), version, Optional.of(current));
+        MemberOps.Drop drop = new MemberOps.Drop(shard, Optional.of(peer.id()), version, current);
         return calls.callChecked(peer, MemberOps.DROP, drop, STEP);
     }
 }

@@ -55,7 +55,7 @@ public final class MemberOps {
 
     public record Leader(PeerId leader) {}
 
-    /** @param mayLoseWrites whether a replica that leaves may take the only copy of writes with it; absent from callers of release 0.3 */
+    /** @param mayLoseWrites whether a replica that leaves may take the only copy of writes with it; absent from a call that only reads */
     public record Change(
             ShardId shard,
             long generation,
@@ -93,7 +93,7 @@ public final class MemberOps {
             @JsonUnwrapped ShardDescriptor descriptor,
             Optional<PeerId> peer,
             long joinedBefore,
-            Optional<ReplicaRoster> roster) {}
+            ReplicaRoster roster) {}
 
     private MemberOps() {}
 }

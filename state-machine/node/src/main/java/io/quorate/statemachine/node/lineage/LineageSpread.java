@@ -104,7 +104,7 @@ final class LineageSpread implements PeerTransport.Receiver {
                 .handle((done, failure) -> failure == null);
     }
 
-    /** Release 0.4 drops the declarations, and must not be sent them again and again. */
+    /** What a node was sent counts as known to it, even if its answer leaves that out, so it is not sent again and again. */
     private synchronized void take(Peer peer, Contact contact, Request request, Lineage answer) {
         contact.answered |= request.all();
         Map<FamilyKey, Family> sent =

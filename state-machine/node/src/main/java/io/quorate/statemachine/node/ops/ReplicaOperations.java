@@ -59,7 +59,7 @@ final class ReplicaOperations {
             throw new AdminException(AdminError.MEMBERS_CHANGED, "the node has been added to the shard again");
         }
         Optional<String> unconfirmed = group.isPresent()
-                ? retire(group.get(), request.roster().or(group.get()::roster))
+                ? retire(group.get(), request.roster())
                 : Optional.of("the replica was closed when it was removed");
         if (unconfirmed.isEmpty()
                 && host.apply(request.peer()).find(shard.shard()).orElse(null) instanceof MultiMasterReplica replica) {
@@ -75,10 +75,10 @@ final class ReplicaOperations {
         return close.apply(unconfirmed.isEmpty() ? Optional.of(Warrant.handedOver()) : Optional.empty());
     }
 
-    /** Returns why the replica may still have the only copy of a write. The command of release 0.2 sends no roster. */
-    private static Optional<String> retire(MultiMasterGroup group, Optional<ReplicaRoster> current) {
+    /** Returns why the replica may still have the only copy of a write. */
+    private static Optional<String> retire(MultiMasterGroup group, ReplicaRoster current) {
         try {
-            current.ifPresent(roster -> group.retire(roster, RETIRE_TIMEOUT).join());
+            group.retire(current, RETIRE_TIMEOUT).join();
             return Optional.empty();
         } catch (CompletionException e) {
             String why = e.getCause().getMessage();
