@@ -36,12 +36,12 @@ import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 
 /** Servers that take backups, and also have an application with its own state. */
-final class BackupCluster extends LocalCluster {
+public final class BackupCluster extends LocalCluster {
     /** Calls to the place {@code allowed/mount} hang while a test holds this. */
-    final Semaphore mount;
+    public final Semaphore mount;
 
     /** Starts a cluster. The nodes are named after the directory, with numbers from 1. */
-    BackupCluster(Path directory, int nodes) throws IOException {
+    public BackupCluster(Path directory, int nodes) throws IOException {
         this(directory, new Semaphore(1));
         named(directory.getFileName().toString()).init(nodes);
     }
@@ -87,7 +87,7 @@ final class BackupCluster extends LocalCluster {
                 });
     }
 
-    int metadataLeader() {
+    public int metadataLeader() {
         String name = await().atMost(TIMEOUT)
                 .until(
                         () -> replicas("meta").stream()
@@ -103,7 +103,7 @@ final class BackupCluster extends LocalCluster {
     }
 
     /** Returns the highest value of a metric on any node. */
-    double metric(String name) {
+    public double metric(String name) {
         return running().values().stream()
                 .flatMap(node -> node.server().samples().get(name).stream())
                 .mapToDouble(QuorateServer.Sample::value)
@@ -112,7 +112,7 @@ final class BackupCluster extends LocalCluster {
     }
 
     /** Waits until all members of each shard agree, and returns the shards' engines and digests. */
-    Map<String, String> digests(List<String> shards) {
+    public Map<String, String> digests(List<String> shards) {
         Map<String, String> digests = new TreeMap<>();
         try (ClusterAdmin admin = ClusterAdmin.of(servers().split(","))) {
             for (String shard : shards) {

@@ -7,7 +7,7 @@ import io.quorate.tables.Table;
 import io.quorate.tables.TableApplication;
 
 /** A service whose front end may check out, but must neither settle a payment nor list the customers. */
-final class Bazaar extends TableApplication {
+public final class Bazaar extends TableApplication {
     record Customer(String customer) {}
 
     record Order(String customer, boolean paid) {}
@@ -45,7 +45,7 @@ final class Bazaar extends TableApplication {
             .queryAll(Customers.class, (list, db) -> db.count(ORDERS.all()), Long::sum)
             .build();
 
-    Bazaar() {
+    public Bazaar() {
         super(SCHEMA);
     }
 }

@@ -47,7 +47,7 @@ import javax.net.ssl.TrustManager;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 
 /** Calls a shard of {@link Guests} on three secured nodes in each way, honestly and under a false name. */
-record CallerTrials(LocalCluster nodes, TrialCredentials credentials, ShardId shard) {
+public record CallerTrials(LocalCluster nodes, TrialCredentials credentials, ShardId shard) {
     private static final Optional<String> ROOT = Optional.of("root");
     private static final Bytes ENTER =
             new TupleWriter().string("Enter").string("cellar").toBytes();
@@ -91,7 +91,7 @@ record CallerTrials(LocalCluster nodes, TrialCredentials credentials, ShardId sh
     }
 
     /** The token 'rotated' must have the name 'writer'. */
-    void everyInterfaceAndReplicaHasTheSameName() throws Exception {
+    public void everyInterfaceAndReplicaHasTheSameName() throws Exception {
         Bytes hall = Bytes.utf8("{\"room\":\"hall\"}");
         IdempotencyKey key = new IdempotencyKey("first");
         try (QuorateClient writer = client("writer");
@@ -124,7 +124,7 @@ record CallerTrials(LocalCluster nodes, TrialCredentials credentials, ShardId sh
         }
     }
 
-    void noClientChoosesItsName() throws Exception {
+    public void noClientChoosesItsName() throws Exception {
         Bytes forged = CallerQuery.as(ROOT, WHO);
         try (QuorateClient writer = client("writer");
                 AdminClient admin = new AdminClient(

@@ -34,7 +34,7 @@ public record CommandRun(int status, String out, String err) {
         return new CommandRun(status, out.toString().strip(), err.toString());
     }
 
-    static CommandRun in(CommandLine tree, String... args) {
+    public static CommandRun in(CommandLine tree, String... args) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int status = tree.setOut(new PrintWriter(out, true))
@@ -53,7 +53,7 @@ public record CommandRun(int status, String out, String err) {
     }
 
     /** Runs a line that has to succeed; with patience, where it asks a cluster. */
-    static CommandRun run(String line) {
+    public static CommandRun run(String line) {
         CommandRun run = of((line + (line.contains("--server") ? " --timeout 60s" : "")).split(" +"));
         assertThat(run.status()).as(line + ": " + run).isZero();
         return run;

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** What {@code du} says, which knows nothing of our own accounts. */
-final class DiskUsage {
+public final class DiskUsage {
     private DiskUsage() {}
 
     /** Bytes of the chunks of all nodes whose data lies in a directory. */
-    static long ofChunks(Path nodes) throws IOException {
+    public static long ofChunks(Path nodes) throws IOException {
         Process du = new ProcessBuilder("sh", "-c", "du -skc */chunks | tail -n 1 | cut -f 1")
                 .directory(nodes.toFile())
                 .start();

@@ -56,9 +56,9 @@ import java.util.stream.Stream;
  * The tokens {@code web} and {@code worker} and the certificate {@code payer}, which have permissions on the route {@code market} of a {@link Bazaar}. The shard
  * {@code rival} has the same application, and is in no route.
  */
-final class LimitedCallers implements AutoCloseable {
-    static final String PAYER = "  routes: {payer: {market: {commands: [Settle], outboxes: [payments]}}}";
-    static final String WEB = "--route market --commands Checkout --queries Cart,Count";
+public final class LimitedCallers implements AutoCloseable {
+    public static final String PAYER = "  routes: {payer: {market: {commands: [Settle], outboxes: [payments]}}}";
+    public static final String WEB = "--route market --commands Checkout --queries Cart,Count";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String ANN = "{\"customer\":\"ann\"}";
@@ -76,7 +76,7 @@ final class LimitedCallers implements AutoCloseable {
     private final TableClient web;
     private final TableClient payer;
 
-    LimitedCallers(TrialCredentials credentials, String server, String http) throws IOException {
+    public LimitedCallers(TrialCredentials credentials, String server, String http) throws IOException {
         this.credentials = credentials;
         this.server = server;
         this.http = http;
@@ -94,7 +94,7 @@ final class LimitedCallers implements AutoCloseable {
     }
 
     /** Checks out three times for a new customer, once in each way, and settles that. */
-    void sendTheListedRequests(String customer, long customers) throws Exception {
+    public void sendTheListedRequests(String customer, long customers) throws Exception {
         String json = "{\"customer\":\"" + customer + "\"}";
         assertThat(web.call(new Checkout(customer))).isEqualTo(new Order(customer, false));
         assertThat(send("web", "POST", "shards/market/commands/Checkout", json)).startsWith("200");
@@ -116,7 +116,7 @@ final class LimitedCallers implements AutoCloseable {
         }
     }
 
-    void tryEachForbiddenWay() throws Exception {
+    public void tryEachForbiddenWay() throws Exception {
         ShardId shard = route.shardOf(Bytes.utf8("ann")).orElseThrow();
         tryWithTableClients();
         tryRawBytes(webClient.shard(shard));
@@ -175,7 +175,7 @@ final class LimitedCallers implements AutoCloseable {
     }
 
     /** The client packs these into few groups, and each command must get its own verdict. */
-    void mixListedAndForbiddenCommands() {
+    public void mixListedAndForbiddenCommands() {
         ShardClient shard = route.at(Bytes.utf8("ann"));
         List<CompletableFuture<AppendOutcome>> outcomes = new ArrayList<>();
         IntStream.range(0, 60)
@@ -240,7 +240,7 @@ final class LimitedCallers implements AutoCloseable {
     }
 
     /** A router with the route from before a split must be sent on, and not be denied. */
-    void askTheParentOfASplit(ShardId parent) {
+    public void askTheParentOfASplit(ShardId parent) {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThatThrownBy(() -> webClient
                                 .shard(parent)
@@ -255,7 +255,7 @@ final class LimitedCallers implements AutoCloseable {
     }
 
     /** Takes Checkout and Cart away while the connections and two watches are open. */
-    void followAChangeOfTheFile() throws Exception {
+    public void followAChangeOfTheFile() throws Exception {
         HttpResponse<Stream<String>> events = browser.send(
                 request("web", "POST", "shards/market/watches/Cart", ANN), HttpResponse.BodyHandlers.ofLines());
         assertThat(events.statusCode()).isEqualTo(200);

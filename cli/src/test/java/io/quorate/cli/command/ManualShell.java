@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * Runs the shell blocks of the manual in a test's own directory and on free ports. Nodes and {@code ./quorate} commands run in this JVM,
  * and all other lines run in bash. Every command must succeed.
  */
-final class ManualShell implements AutoCloseable {
+public final class ManualShell implements AutoCloseable {
     private static final int NODES = 7;
     private static final String QUORATE = "./quorate ";
     private static final Pattern START = Pattern.compile("\\./quorate node --config (\\S+).*");
@@ -48,13 +48,13 @@ final class ManualShell implements AutoCloseable {
     private final Map<Path, NodeDaemon> running = new TreeMap<>();
 
     /** @param documentedDirectory the directory that the page uses, for which {@code directory} stands in */
-    ManualShell(Path directory, String documentedDirectory) {
+    public ManualShell(Path directory, String documentedDirectory) {
         this.directory = directory;
         this.documentedDirectory = documentedDirectory;
     }
 
     /** Runs a block, and returns the results of its {@code ./quorate} commands. */
-    List<CommandRun> run(String block) throws IOException, InterruptedException {
+    public List<CommandRun> run(String block) throws IOException, InterruptedException {
         List<CommandRun> runs = new ArrayList<>();
         StringBuilder script = new StringBuilder();
         for (String line : localize(block).lines().toList()) {
@@ -74,7 +74,7 @@ final class ManualShell implements AutoCloseable {
      * Runs a block of a page, and compares the standard output of its commands with what the page shows. If the block ends with a read,
      * that is repeated until the replicas have caught up.
      */
-    List<CommandRun> follow(ManualPage page, String block) throws IOException, InterruptedException {
+    public List<CommandRun> follow(ManualPage page, String block) throws IOException, InterruptedException {
         List<CommandRun> runs = run(block);
         Optional<ShownOutput> shown = page.outputOf(block);
         String printed = runs.stream().map(CommandRun::out).collect(Collectors.joining());
@@ -92,28 +92,28 @@ final class ManualShell implements AutoCloseable {
     }
 
     /** Runs a whole block in bash, and returns what it printed. */
-    String script(String block) throws IOException, InterruptedException {
+    public String script(String block) throws IOException, InterruptedException {
         return bash(localize(block));
     }
 
     /** Uses another name for a file or directory that a page names. */
-    void rename(String documented, String actual) {
+    public void rename(String documented, String actual) {
         names.put(documented, actual);
     }
 
     /** Runs one {@code ./quorate} command, and returns what it printed. */
-    String quorate(String arguments) {
+    public String quorate(String arguments) {
         return command(QUORATE + arguments).out().strip();
     }
 
     /** Starts the nodes that the page leaves to other terminals. */
-    void start(String... nodes) throws IOException {
+    public void start(String... nodes) throws IOException {
         for (String node : nodes) {
             startFrom(directory.resolve(node + ".yaml"));
         }
     }
 
-    void stop(String... nodes) throws IOException {
+    public void stop(String... nodes) throws IOException {
         for (String node : nodes) {
             running.remove(directory.resolve(node + ".yaml")).close();
         }

@@ -14,15 +14,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** An application whose rows hold {@link #MARK} in each field, and whose requests go wrong with those rows in every way. No result has a row. */
-final class MarkedShop extends TableApplication {
-    static final String MARK = "zzmark";
-    static final String OWN_WORDS = "the unique name is taken, in the handler's own words";
+public final class MarkedShop extends TableApplication {
+    public static final String MARK = "zzmark";
+    public static final String OWN_WORDS = "the unique name is taken, in the handler's own words";
 
     /** Counts the runs of the handlers. */
-    static final AtomicInteger READS = new AtomicInteger();
+    public static final AtomicInteger READS = new AtomicInteger();
 
     /** Set while the build cannot read its rows. */
-    static volatile boolean rejectsRows;
+    public static volatile boolean rejectsRows;
 
     record User(String tenant, String name, String email) {
         User {
@@ -47,7 +47,7 @@ final class MarkedShop extends TableApplication {
     record CopyKey(String tenant) {}
 
     /** What a query or a command does with the marked rows. */
-    enum Slip {
+    public enum Slip {
         NONE,
         DUPLICATE_IN_A_MAP,
         PARSE,
@@ -60,15 +60,15 @@ final class MarkedShop extends TableApplication {
         WRITE_BAD_ROW
     }
 
-    sealed interface Call<R> extends Request<R> {}
+    public sealed interface Call<R> extends Request<R> {}
 
     record Fill(String tenant, String name) implements Call<Void> {}
 
-    record Do(String tenant, Slip slip) implements Call<Long> {}
+    public record Do(String tenant, Slip slip) implements Call<Long> {}
 
-    record Ask(String tenant, Slip slip) implements Call<Long> {}
+    public record Ask(String tenant, Slip slip) implements Call<Long> {}
 
-    record AskAll(Slip slip) implements Call<Long> {}
+    public record AskAll(Slip slip) implements Call<Long> {}
 
     /** Its merge fails. */
     record Join() implements Call<Long> {}
@@ -79,9 +79,9 @@ final class MarkedShop extends TableApplication {
     static final Table<CopyKey, Copy> COPIES = Table.of("copies", CopyKey.class, Copy.class);
     static final Index<User> BY_EMAIL = USERS.uniqueIndex("by-email", "tenant", "email");
 
-    static final Schema SCHEMA = firstVersion().version(2).index(BY_EMAIL).build();
+    public static final Schema SCHEMA = firstVersion().version(2).index(BY_EMAIL).build();
 
-    MarkedShop(boolean indexed) {
+    public MarkedShop(boolean indexed) {
         super(indexed ? SCHEMA : firstVersion().build());
     }
 

@@ -17,7 +17,7 @@ import java.net.http.HttpResponse;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Before a standby: answers 413 to each batch of several entries, and passes the rest on. */
-final class NarrowProxy implements AutoCloseable {
+public final class NarrowProxy implements AutoCloseable {
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final AtomicLong payloadBytes = new AtomicLong();
@@ -25,19 +25,19 @@ final class NarrowProxy implements AutoCloseable {
     private final URI standby;
 
     /** Only once a node serves HTTP: the first server in a JVM fixes the time limits of all. */
-    NarrowProxy(URI standby) throws IOException {
+    public NarrowProxy(URI standby) throws IOException {
         this.standby = standby;
         this.server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         server.createContext("/", this::handle);
         server.start();
     }
 
-    String address() {
+    public String address() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
     /** Of all that came, but for what comes again with the standby's token. */
-    long payloadBytes() {
+    public long payloadBytes() {
         return payloadBytes.get();
     }
 

@@ -13,12 +13,12 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /** A call of any gRPC method, with the messages that a test chooses. */
-final class RawCall extends ClientCall.Listener<WireMessage> {
+public final class RawCall extends ClientCall.Listener<WireMessage> {
     private final ClientCall<WireMessage, WireMessage> call;
     private final CompletableFuture<Status> closed = new CompletableFuture<>();
     private final List<WireMessage> answers = new CopyOnWriteArrayList<>();
 
-    RawCall(ManagedChannel channel, String method) {
+    public RawCall(ManagedChannel channel, String method) {
         call = channel.newCall(
                 QuorateMethods.STREAM.toBuilder().setFullMethodName(method).build(),
                 CallOptions.DEFAULT.withDeadlineAfter(60, TimeUnit.SECONDS));
@@ -26,18 +26,18 @@ final class RawCall extends ClientCall.Listener<WireMessage> {
         call.request(Integer.MAX_VALUE);
     }
 
-    RawCall send(WireMessage message) {
+    public RawCall send(WireMessage message) {
         call.sendMessage(message);
         return this;
     }
 
     /** Ends the requests, and waits for the end of the call. */
-    Status finish() {
+    public Status finish() {
         call.halfClose();
         return closed.join();
     }
 
-    List<WireMessage> answers() {
+    public List<WireMessage> answers() {
         return answers;
     }
 

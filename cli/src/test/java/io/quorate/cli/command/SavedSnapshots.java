@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Carries snapshots between clusters of one node, which cannot hold a striped file. */
-record SavedSnapshots(LocalCluster nodes, Path directory) {
+public record SavedSnapshots(LocalCluster nodes, Path directory) {
     /** Creates a shard with one write, and saves its snapshot in a file of its name. */
-    void save(String shard, String server) throws IOException {
+    public void save(String shard, String server) throws IOException {
         nodes.run("shards create " + shard + " --replicas 1 --server " + server);
         nodes.run("kv put " + shard + " first written --server " + server);
         try (ClusterAdmin admin = ClusterAdmin.of(server);
@@ -29,7 +29,7 @@ record SavedSnapshots(LocalCluster nodes, Path directory) {
         }
     }
 
-    void restore(String shard, String server, UnaryOperator<ShardRestore> options) throws IOException {
+    public void restore(String shard, String server, UnaryOperator<ShardRestore> options) throws IOException {
         try (ClusterAdmin admin = ClusterAdmin.of(server);
                 BlockFile file = Directory.onDisk(directory).open(shard)) {
             ShardRestore steps = options.apply(new ShardRestore(

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Forwards TCP connections on the loopback interface, each with a limited rate. */
-final class SlowProxy implements AutoCloseable {
+public final class SlowProxy implements AutoCloseable {
     private static final int CHUNK_BYTES = 1024;
 
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -22,7 +22,7 @@ final class SlowProxy implements AutoCloseable {
     private final int bytesPerSecond;
     private volatile boolean cut;
 
-    SlowProxy(int targetPort, int bytesPerSecond) throws IOException {
+    public SlowProxy(int targetPort, int bytesPerSecond) throws IOException {
         this.bytesPerSecond = bytesPerSecond;
         threads.submit(() -> {
             while (true) {
@@ -43,19 +43,19 @@ final class SlowProxy implements AutoCloseable {
     }
 
     /** Drops all bytes from now on, without closing a connection. */
-    void cut() {
+    public void cut() {
         cut = true;
     }
 
     /** Ends a cut, and the connections that it has damaged. */
-    void heal() throws IOException {
+    public void heal() throws IOException {
         cut = false;
         for (Socket socket : sockets) {
             socket.close();
         }
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + server.getLocalPort();
     }
 

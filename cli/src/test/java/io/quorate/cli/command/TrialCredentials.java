@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** The files of {@code certs init}, a token for each role of clients, and a token that no node knows. */
-record TrialCredentials(Path directory) {
-    static TrialCredentials make(Path directory, String nodes) throws IOException {
+public record TrialCredentials(Path directory) {
+    public static TrialCredentials make(Path directory, String nodes) throws IOException {
         TrialCredentials made = new TrialCredentials(directory);
         CommandRun.run("certs init " + directory + " --nodes " + nodes);
         for (String role : List.of("reader", "writer", "operator")) {
@@ -22,40 +22,40 @@ record TrialCredentials(Path directory) {
         return made;
     }
 
-    Path file(String name) {
+    public Path file(String name) {
         return directory.resolve(name);
     }
 
-    String policy() throws IOException {
+    public String policy() throws IOException {
         return Files.readString(file("access.yaml"));
     }
 
-    void setPolicy(String text) throws IOException {
+    public void setPolicy(String text) throws IOException {
         Files.writeString(file("access.yaml"), text);
     }
 
-    String settings(String node) throws IOException {
+    public String settings(String node) throws IOException {
         return "drain: 1s" + Files.readString(file(node + ".snippet.yaml"));
     }
 
-    TlsFiles certificate(String name) {
+    public TlsFiles certificate(String name) {
         return new TlsFiles(file(name + ".crt"), file(name + ".key"), file("ca.crt"), true);
     }
 
-    TlsFiles noCertificate() {
+    public TlsFiles noCertificate() {
         return TlsFiles.trusting(file("ca.crt"));
     }
 
-    AccessToken token(String name) throws IOException {
+    public AccessToken token(String name) throws IOException {
         return AccessToken.read(file(name + ".token"));
     }
 
-    String certificateOptions(String name) {
+    public String certificateOptions(String name) {
         return " --tls-ca " + file("ca.crt") + " --tls-cert " + file(name + ".crt") + " --tls-key "
                 + file(name + ".key");
     }
 
-    String tokenOptions(String name) {
+    public String tokenOptions(String name) {
         return " --tls-ca " + file("ca.crt") + " --token-file " + file(name + ".token");
     }
 }

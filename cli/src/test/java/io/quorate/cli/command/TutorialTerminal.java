@@ -17,7 +17,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * One bash session, in which {@code quorate} runs this build's classes and {@code mvn} compiles a jar against them. The nodes are real
  * processes. They keep the tutorial's ports, on a loopback address of their own.
  */
-final class TutorialTerminal implements AutoCloseable {
+public final class TutorialTerminal implements AutoCloseable {
     private static final String QUORATE = """
             case "$*" in node*|dev*|*--timeout*) ;; *) set -- "$@" --timeout 2m ;; esac
             exec java --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \\
@@ -34,7 +34,7 @@ final class TutorialTerminal implements AutoCloseable {
     private final Process bash;
     private int blocks;
 
-    TutorialTerminal(Path directory) throws IOException {
+    public TutorialTerminal(Path directory) throws IOException {
         Path programs = Files.createDirectory(directory.resolve("bin"));
         install(programs.resolve("quorate"), QUORATE);
         install(programs.resolve("mvn"), MAVEN);
@@ -52,7 +52,7 @@ final class TutorialTerminal implements AutoCloseable {
     }
 
     /** Runs a block, and returns its standard output and standard error. */
-    String type(String block) throws IOException {
+    public String type(String block) throws IOException {
         int start = Files.readString(screen).length();
         String prompt = "end of block " + ++blocks + "\n";
         bash.getOutputStream()

@@ -12,17 +12,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** Two clusters in this JVM: {@code a} for a primary {@code orders}, {@code b} for its standby. */
-final class TwoClusters implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(120);
-    static final byte[] KEY = "0123456789abcdef0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
+public final class TwoClusters implements AutoCloseable {
+    public static final Duration PATIENCE = Duration.ofSeconds(120);
+    public static final byte[] KEY = "0123456789abcdef0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
-    final LocalCluster a;
-    final LocalCluster b;
+    public final LocalCluster a;
+    public final LocalCluster b;
     private final int nodes;
     private String options = "";
 
     /** Starts nothing. Settings are further lines of each configuration file, which may name the file {@code ../key}. */
-    TwoClusters(Path directory, int nodes, String settingsOfA, String settingsOfB) throws IOException {
+    public TwoClusters(Path directory, int nodes, String settingsOfA, String settingsOfB) throws IOException {
         Files.write(directory.resolve("key"), KEY);
         this.nodes = nodes;
         this.a = LocalCluster.daemons(Files.createDirectory(directory.resolve("a")), settingsOfA);
@@ -30,7 +30,7 @@ final class TwoClusters implements AutoCloseable {
     }
 
     /** Starts all nodes, and makes the two clusters of them. */
-    void found(String... optionsOfEachCommand) throws IOException {
+    public void found(String... optionsOfEachCommand) throws IOException {
         options = " " + String.join(" ", optionsOfEachCommand);
         a.startAll(nodes);
         b.startAll(nodes);
@@ -39,18 +39,18 @@ final class TwoClusters implements AutoCloseable {
     }
 
     /** The primary and its standby, which is not attached. */
-    void createOrders(String application) {
+    public void createOrders(String application) {
         String create = " create orders --application " + application + " --replicas " + nodes;
         atA("shards" + create);
         atB("standby" + create);
     }
 
     /** What a command prints that has to succeed. */
-    String atA(String command) {
+    public String atA(String command) {
         return at(a, command);
     }
 
-    String atB(String command) {
+    public String atB(String command) {
         return at(b, command);
     }
 
@@ -61,12 +61,12 @@ final class TwoClusters implements AutoCloseable {
     }
 
     /** Until all standbys of a cluster's primary have everything. */
-    void awaitSentBy(LocalCluster cluster) {
+    public void awaitSentBy(LocalCluster cluster) {
         awaitAll("standby list orders --server " + cluster.servers(nodes) + options);
     }
 
     /** The same by a command that lists them. */
-    static void awaitAll(String list) {
+    public static void awaitAll(String list) {
         await("the standbys have everything")
                 .atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(run(list).out().lines())

@@ -5,7 +5,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
 /** Holds whoever applies an entry that begins with "hold", until it is opened; closing opens it. */
-final class ApplyGate implements Consumer<LogEntry>, AutoCloseable {
+public final class ApplyGate implements Consumer<LogEntry>, AutoCloseable {
     private final CountDownLatch opened = new CountDownLatch(1);
 
     @Override
@@ -19,7 +19,7 @@ final class ApplyGate implements Consumer<LogEntry>, AutoCloseable {
         }
     }
 
-    void open() {
+    public void open() {
         opened.countDown();
     }
 

@@ -26,7 +26,7 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
  * Three servers of plain Ratis with LINEARIZABLE reads and one register: what Quorate's reads are compared with. The first has the
  * highest priority and, leading, waits a minute for its followers before it gives up.
  */
-final class BareRatis implements AutoCloseable {
+public final class BareRatis implements AutoCloseable {
     /** Keeps the last value written, in memory. */
     private static final class Register extends BaseStateMachine {
         private volatile String value = "";
@@ -55,7 +55,7 @@ final class BareRatis implements AutoCloseable {
     private final AtomicLong calls = new AtomicLong();
     private final List<RaftServer> servers = new ArrayList<>();
 
-    BareRatis(Path directory) throws IOException {
+    public BareRatis(Path directory) throws IOException {
         List<RaftPeer> peers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             peers.add(RaftPeer.newBuilder()
@@ -95,21 +95,21 @@ final class BareRatis implements AutoCloseable {
         return p;
     }
 
-    static String id(int server) {
+    public static String id(int server) {
         return "bare" + server;
     }
 
-    boolean leads(int server) throws IOException {
+    public boolean leads(int server) throws IOException {
         return servers.get(server).getDivision(group).getInfo().isLeaderReady();
     }
 
     /** Writes at one server; false if it did not commit it. */
-    boolean write(int server, String value) throws IOException {
+    public boolean write(int server, String value) throws IOException {
         return call(server, value, RaftClientRequest.writeRequestType()).isSuccess();
     }
 
     /** Reads at one server, as linearizable as Ratis has it. */
-    String read(int server) throws IOException {
+    public String read(int server) throws IOException {
         RaftClientReply reply = call(server, "", RaftClientRequest.readRequestType());
         return reply.isSuccess()
                 ? reply.getMessage().getContent().toString(StandardCharsets.UTF_8)

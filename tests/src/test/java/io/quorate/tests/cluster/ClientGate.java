@@ -15,7 +15,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * Stands between clients and the services of nodes: requests pass, answers may be lost, connections may break and be refused. One
  * gate may stand before several nodes.
  */
-final class ClientGate implements ServerInterceptor {
+public final class ClientGate implements ServerInterceptor {
     private final Set<Stream<?, ?>> open = ConcurrentHashMap.newKeySet();
     private final AtomicInteger lost = new AtomicInteger();
     private volatile boolean losing;
@@ -66,22 +66,22 @@ final class ClientGate implements ServerInterceptor {
     }
 
     /** From now on, or no longer, nothing that a node says reaches a client. */
-    void lose(boolean now) {
+    public void lose(boolean now) {
         losing = now;
     }
 
     /** From now on, or no longer, new connections of clients are refused. */
-    void refuse(boolean now) {
+    public void refuse(boolean now) {
         refusing = now;
     }
 
     /** Breaks all streams that are open. */
-    void breakStreams() {
+    public void breakStreams() {
         open.forEach(stream -> stream.close(Status.UNAVAILABLE.withDescription("planted: broken"), new Metadata()));
     }
 
     /** Messages to clients that were lost so far. */
-    int lost() {
+    public int lost() {
         return lost.get();
     }
 }

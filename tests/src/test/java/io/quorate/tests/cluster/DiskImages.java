@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * Ratis uses {@code java.io.File}, so only a security manager sees its steps. The running state is left out, because a start wipes it.
  */
 @SuppressWarnings("removal")
-final class DiskImages extends SecurityManager implements AutoCloseable {
+public final class DiskImages extends SecurityManager implements AutoCloseable {
     private final Path watched;
     private final Path into;
     private final List<Path> images = new ArrayList<>();
@@ -30,7 +30,7 @@ final class DiskImages extends SecurityManager implements AutoCloseable {
         this.into = into;
     }
 
-    static DiskImages of(Path watched, Path into) {
+    public static DiskImages of(Path watched, Path into) {
         DiskImages images = new DiskImages(watched, into);
         images.take();
         System.setSecurityManager(images);
@@ -93,7 +93,7 @@ final class DiskImages extends SecurityManager implements AutoCloseable {
         return files;
     }
 
-    static void replace(Path target, Path source) throws IOException {
+    public static void replace(Path target, Path source) throws IOException {
         if (Files.exists(target)) {
             try (Stream<Path> tree = Files.walk(target)) {
                 for (Path file : tree.sorted((a, b) -> b.compareTo(a)).toList()) {
@@ -106,11 +106,11 @@ final class DiskImages extends SecurityManager implements AutoCloseable {
         }
     }
 
-    static List<Path> filesOf(Path image) throws IOException {
+    public static List<Path> filesOf(Path image) throws IOException {
         return List.copyOf(list(image).keySet());
     }
 
-    synchronized List<Path> soFar() {
+    public synchronized List<Path> soFar() {
         take();
         return List.copyOf(images);
     }

@@ -50,7 +50,7 @@ public final class Load implements AutoCloseable {
     }
 
     /** Starts lanes that pause after each append, for tests that need traffic while they wait for something else. */
-    static Load paced(ShardClient shard, int lanes, int padding) {
+    public static Load paced(ShardClient shard, int lanes, int padding) {
         return start(shard, lanes, padding, 20);
     }
 

@@ -74,7 +74,7 @@ public final class Partition implements AutoCloseable {
     }
 
     /** Refuses the calls of one method while a flag is set. */
-    static ServerInterceptor refusing(String method, AtomicBoolean refuses) {
+    public static ServerInterceptor refusing(String method, AtomicBoolean refuses) {
         return new ServerInterceptor() {
             @Override
             public <Q, A> ServerCall.Listener<Q> interceptCall(

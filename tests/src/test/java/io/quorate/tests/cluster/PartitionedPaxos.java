@@ -31,7 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * provider for each name, so this one has a name of its own.
  */
 public final class PartitionedPaxos implements EngineProvider {
-    static final Consensus ENGINE = Consensus.of("paxos-partitioned");
+    public static final Consensus ENGINE = Consensus.of("paxos-partitioned");
 
     private final EngineProvider paxos = new PaxosProvider();
 

@@ -11,7 +11,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /** Stands before a node's services: refuses the calls of other replicas while it is closed, swallows them while silent. */
-final class PeerGate implements ServerInterceptor {
+public final class PeerGate implements ServerInterceptor {
     private static final String SERVICE = "quorate.Peer";
     /** The second byte of a call that asks for a read index. */
     private static final byte READ_INDEX = 1;
@@ -55,17 +55,17 @@ final class PeerGate implements ServerInterceptor {
     }
 
     /** Refuses calls from now on, or no longer. */
-    void close(boolean now) {
+    public void close(boolean now) {
         closed.set(now);
     }
 
     /** Takes calls and never answers them, or answers again. */
-    void silence(boolean now) {
+    public void silence(boolean now) {
         silent.set(now);
     }
 
     /** Questions for a read index that it has refused so far. */
-    int refusedReads() {
+    public int refusedReads() {
         return refusedReads.get();
     }
 }

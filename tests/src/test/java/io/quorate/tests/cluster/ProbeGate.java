@@ -18,9 +18,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /** Stands before a follower, and disturbs the two ways in which a leader asks for its term. */
-final class ProbeGate implements ServerInterceptor {
+public final class ProbeGate implements ServerInterceptor {
     /** What happens to a probe on the stream of entries. */
-    enum Mode {
+    public enum Mode {
         PASS,
         DROP,
         /** Its reply waits until a probe passes on that stream, and leaves just before the reply to that one. */
@@ -38,24 +38,24 @@ final class ProbeGate implements ServerInterceptor {
     private volatile boolean dropsCalls;
 
     /** @param callsAnswered whether the unary calls for the term are answered */
-    void set(Mode onStream, boolean callsAnswered) {
+    public void set(Mode onStream, boolean callsAnswered) {
         mode = onStream;
         dropsCalls = !callsAnswered;
     }
 
-    int probes() {
+    public int probes() {
         return probes.get();
     }
 
-    int droppedCalls() {
+    public int droppedCalls() {
         return droppedCalls.get();
     }
 
-    int delayed() {
+    public int delayed() {
         return delayed.get();
     }
 
-    int released() {
+    public int released() {
         return released.get();
     }
 

@@ -34,7 +34,7 @@ public final class Replicas {
     private Replicas() {}
 
     /** Returns the leader's replica. Unlike {@link InProcessCluster#leader}, it does not pause if there is one, so it suits loops. */
-    static ManagedShard leader(InProcessCluster cluster, ShardDescriptor shard) {
+    public static ManagedShard leader(InProcessCluster cluster, ShardDescriptor shard) {
         return cluster.shard(cluster.leaderNow(shard).orElseGet(() -> cluster.awaitLeader(shard)), shard);
     }
 

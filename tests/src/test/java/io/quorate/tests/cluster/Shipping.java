@@ -13,13 +13,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Does what a node does beside its shards: sends to standbys what the slots of its shards ask for. */
-final class Shipping implements AutoCloseable {
+public final class Shipping implements AutoCloseable {
     private final InProcessCluster cluster;
     private final Map<String, StandbyShippers> shippers = new ConcurrentHashMap<>();
     private final Thread thread = new Thread(this::run, "shipping");
     private volatile boolean closed;
 
-    Shipping(InProcessCluster cluster) {
+    public Shipping(InProcessCluster cluster) {
         this.cluster = cluster;
         thread.setDaemon(true);
         thread.start();
@@ -43,7 +43,7 @@ final class Shipping implements AutoCloseable {
     }
 
     /** As the node knows that leads. */
-    Optional<ShipProgress> progress(ShardDescriptor shard, String slot) {
+    public Optional<ShipProgress> progress(ShardDescriptor shard, String slot) {
         return cluster.leaderNow(shard)
                 .flatMap(node -> cluster.shard(node, shard).shipping().progress(slot));
     }

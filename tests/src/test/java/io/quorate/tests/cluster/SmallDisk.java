@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Makes a node believe that its data directory is a small disk. No write fails, so the test has to look at the peak. It needs no root. */
-final class SmallDisk {
+public final class SmallDisk {
     private final Path directory;
     private final AtomicLong peakBytes = new AtomicLong();
 
-    SmallDisk(LocalCluster nodes, int node, long capacityBytes) {
+    public SmallDisk(LocalCluster nodes, int node, long capacityBytes) {
         this.directory = nodes.data(node);
         nodes.host("n" + node).shards().space().disk().measureWith(capacityBytes, () -> {
             long used = usedBytes();
@@ -26,11 +26,11 @@ final class SmallDisk {
         });
     }
 
-    long peakBytes() {
+    public long peakBytes() {
         return peakBytes.get();
     }
 
-    long usedBytes() {
+    public long usedBytes() {
         Map<Object, Long> sizes = new HashMap<>();
         try {
             Files.walkFileTree(directory, new SimpleFileVisitor<>() {

@@ -5,11 +5,11 @@ import io.quorate.statemachine.raft.RatisSettings;
 import java.time.Duration;
 
 /** A Raft log of small segments, of which a short test fills many, and few stay in memory. */
-final class SmallSegments {
+public final class SmallSegments {
     private SmallSegments() {}
 
     /** @param keptEntries behind the last checkpoint; or as many as have {@code keptBytes}, whatever is less */
-    static RatisSettings keeping(int keptEntries, long keptBytes) {
+    public static RatisSettings keeping(int keptEntries, long keptBytes) {
         return new RatisSettings(
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(2),

@@ -44,12 +44,12 @@ import org.awaitility.core.ConditionFactory;
 /**
  * A shard, and five further nodes that hold its chunks. Each member has a keeper, which works in the test's thread and by the test's clock.
  */
-final class StripedCluster implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+public final class StripedCluster implements AutoCloseable {
+    public static final Duration PATIENCE = Duration.ofSeconds(60);
     static final List<String> HOLDERS = List.of("h1", "h2", "h3", "h4", "h5");
 
-    final InProcessCluster nodes;
-    final ShardDescriptor shard;
+    public final InProcessCluster nodes;
+    public final ShardDescriptor shard;
     private final Map<NodeId, ChunkHost> hosts = new ConcurrentHashMap<>();
     private final GrpcChunkNodes chunks = new GrpcChunkNodes(this::cluster, () -> hosts, Optional.empty());
     private final ThreadOwner threads = new ThreadOwner();
@@ -57,7 +57,7 @@ final class StripedCluster implements AutoCloseable {
     private final Map<Operation, Consumer<ChunkRequest>> before = new ConcurrentHashMap<>();
     private final AtomicLong nanos = new AtomicLong();
 
-    StripedCluster(Path directory, int members, Supplier<Application> application) {
+    public StripedCluster(Path directory, int members, Supplier<Application> application) {
         nodes = new InProcessCluster(directory, List.of(application), this::tuned);
         shard = nodes.found(members, "s1", application.get().name());
         for (String holder : HOLDERS) {
@@ -75,59 +75,59 @@ final class StripedCluster implements AutoCloseable {
         return config.withRaft(SmallSegments.keeping(10, 1 << 20)).withChunks(chunks);
     }
 
-    static ConditionFactory patiently(String what) {
+    public static ConditionFactory patiently(String what) {
         return await(what).pollInSameThread().atMost(PATIENCE);
     }
 
     /** Asks whoever leads until it is in the log. */
-    void commit(Function<ManagedShard, CompletableFuture<AppendOutcome>> change) {
+    public void commit(Function<ManagedShard, CompletableFuture<AppendOutcome>> change) {
         patiently("a commit").until(() -> change.apply(leader()).join(), Committed.class::isInstance);
     }
 
-    ManagedShard leader() {
+    public ManagedShard leader() {
         return nodes.leader(shard);
     }
 
     /** Those that run. */
-    List<ManagedShard> members() {
+    public List<ManagedShard> members() {
         return nodes.runningNodes().stream()
                 .filter(node -> !HOLDERS.contains(node))
                 .map(node -> nodes.shard(node, shard))
                 .toList();
     }
 
-    StripedStore store() {
+    public StripedStore store() {
         return new StripedStore(new ShardObjects(leader()), chunks);
     }
 
     /** Starts the holders that were stopped, and waits until all answer. */
-    void startHolders() {
+    public void startHolders() {
         HOLDERS.stream().filter(node -> !nodes.runningNodes().contains(node)).forEach(nodes::start);
         patiently("all holders answer")
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> store().survey().silent().isEmpty());
     }
 
-    void use(String holder, ChunkUse use) {
+    public void use(String holder, ChunkUse use) {
         hosts.compute(new NodeId(holder), (node, host) -> new ChunkHost(host.address(), host.zone(), use));
     }
 
     /** What happens from now on whenever a keeper is about to ask that of a node. */
-    void before(Operation operation, Runnable event) {
+    public void before(Operation operation, Runnable event) {
         beforeEach(operation, request -> event.run());
     }
 
     /** The same for who wants to know what is asked; it may be in several threads at once. */
-    void beforeEach(Operation operation, Consumer<ChunkRequest> event) {
+    public void beforeEach(Operation operation, Consumer<ChunkRequest> event) {
         before.put(operation, event);
     }
 
-    void pass(int minutes) {
+    public void pass(int minutes) {
         nanos.addAndGet(TimeUnit.MINUTES.toNanos(minutes));
     }
 
     /** Lets time pass, and then each keeper do what is due. */
-    void lookAfter(int minutes) {
+    public void lookAfter(int minutes) {
         pass(minutes);
         for (ManagedShard member : members()) {
             StripeKeeper keeper = keepers.computeIfAbsent(
@@ -146,7 +146,7 @@ final class StripedCluster implements AutoCloseable {
     }
 
     /** The same, minute by minute. */
-    void lookUntil(String what, Callable<Boolean> done) {
+    public void lookUntil(String what, Callable<Boolean> done) {
         patiently(what).until(() -> {
             lookAfter(1);
             return done.call();

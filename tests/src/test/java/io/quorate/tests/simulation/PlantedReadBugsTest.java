@@ -20,7 +20,7 @@ class PlantedReadBugsTest {
             """)
     void theBugIsCaught(String before, String after, @TempDir Path directory) throws IOException, InterruptedException {
         Patch bug = Patch.ofMain("state-machine/raft", "io.quorate.statemachine.raft.group.ReadQuorum", before, after);
-        assertThat(new PatchedTestRun("tests", "io.quorate.tests.cluster.StaleReadTest")
+        assertThat(new PatchedTestRun("tests", "io.quorate.tests.reads.StaleReadTest")
                         .failureOf("aReplyThatIsTooOldOrOfAnotherTermConfirmsNoRead", bug, directory))
                 .contains("Assertion", "a stale read");
     }
