@@ -21,6 +21,13 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-failover</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-tables</artifactId></dependency>
     <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId></dependency>
+    <!-- The JDK verifies every algorithm that a node accepts, so Tink is not needed. -->
+    <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
+      <version>${nimbus.version}</version>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <!-- It needs only Jackson's annotations. springdoc uses this variant too, so an application gets the classes once. -->
     <dependency><groupId>io.swagger.core.v3</groupId><artifactId>swagger-models-jakarta</artifactId><version>${swagger.version}</version></dependency>

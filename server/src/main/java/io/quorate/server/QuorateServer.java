@@ -7,6 +7,7 @@ import io.quorate.failover.backup.BackupScheduler;
 import io.quorate.server.api.ClusterApi;
 import io.quorate.server.health.HealthCheck;
 import io.quorate.server.http.HttpRoute;
+import io.quorate.server.http.HttpSettings;
 import io.quorate.server.http.NodeHttpServer;
 import io.quorate.server.http.NodeRoutes;
 import io.quorate.server.http.WalEndpoint;
@@ -70,6 +71,9 @@ public final class QuorateServer implements AutoCloseable {
 
     private static final long HTTP_DELAY_MILLIS = 1000;
 
+    /** The directory, within the node's, that has the last keys of each issuer. */
+    private static final String ISSUER_KEYS = "issuer-keys";
+
     private final NodeId name;
     private final Duration drainTimeout;
     private final HealthCheck health;
@@ -127,6 +131,9 @@ public final class QuorateServer implements AutoCloseable {
         Optional<TlsMaterial> tls = settings.node.tls().map(TlsMaterial::load);
         registerMetrics(settings);
         QuorateNode opened = startNodeAndHttp(settings, tls);
+        http.filter(_ -> opened.access().isEnforced())
+                .ifPresent(server ->
+                        server.acceptUsers(settings.node.dataDirectory().resolve(ISSUER_KEYS)));
 
         failover = settings.failover.map(timings -> Failover.start(opened, timings.get()));
         failover.ifPresent(started -> new HealthMetrics(metrics, started).register());
@@ -195,11 +202,12 @@ public final class QuorateServer implements AutoCloseable {
         routes.addAll(api.routes());
         AccessControl whileStarting = new AccessControl(name, settings.node.access());
         Supplier<AccessControl> access = () -> node.map(QuorateNode::access).orElse(whileStarting);
+        HttpSettings port = new HttpSettings(settings.httpHosts, heap, settings.development);
         return PortBinding.start(
                 "http",
                 "serve HTTP",
                 address,
-                () -> NodeHttpServer.start(address.resolve(), tls, access, routes, metrics, settings.httpHosts, heap));
+                () -> NodeHttpServer.start(address.resolve(), tls, access, routes, metrics, port));
     }
 
     private NodeHttpServer startProbes(ListenAddress address, Optional<TlsMaterial> tls) throws IOException {

@@ -7,6 +7,7 @@ import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.statemachine.client.net.library.Library;
 import io.quorate.statemachine.node.NodeBuilder;
+import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.engine.ContextLoader;
 import io.quorate.wal.membership.MembershipPreset;
@@ -36,6 +37,7 @@ public final class ServerBuilder {
     Optional<Supplier<HealthSettings>> failover = Optional.empty();
     BackupSettings backups = BackupSettings.NONE;
     MetricsLevel metricsLevel = MetricsLevel.FULL;
+    boolean development;
     Duration drainTimeout = Duration.ofSeconds(10);
 
     ServerBuilder(NodeBuilder node) {
@@ -60,6 +62,13 @@ public final class ServerBuilder {
      */
     public ServerBuilder httpHosts(List<String> names) {
         this.httpHosts = names.stream().map(HostNames::check).collect(Collectors.toUnmodifiableSet());
+        return this;
+    }
+
+    /** Lets each caller of the HTTP API act as any user, unless the node has an access policy. Only {@code quorate dev} calls this. */
+    @Internal
+    public ServerBuilder forDevelopment() {
+        this.development = true;
         return this;
     }
 

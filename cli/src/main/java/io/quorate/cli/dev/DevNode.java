@@ -220,7 +220,7 @@ public final class DevNode implements Closeable {
                         StoreSettings.MODEST,
                         "dataDirectory: " + data().getFileName(),
                         "applications: [" + build.getFileName() + "]"));
-        daemon = Optional.of(NodeDaemon.start(ConfigFile.read(file), ApplicationCatalog.builtIn()));
+        daemon = Optional.of(NodeDaemon.startForDevelopment(ConfigFile.read(file), ApplicationCatalog.builtIn()));
     }
 
     private Path nextCopy() {

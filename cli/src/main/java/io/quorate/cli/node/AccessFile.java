@@ -87,6 +87,7 @@ final class AccessFile {
             AccessPolicy.Builder builder = AccessPolicy.builder();
             root.section("certificates").ifPresent(section -> addCertificates(section, builder));
             root.sections("tokens").forEach(section -> addToken(section, builder));
+            root.sections("issuers").forEach(section -> IssuerSection.add(section, file, builder));
             root.refuseTheRest();
             return root.checked("certificates", root.lineOf("certificates"), () -> {
                 AccessPolicy policy = builder.build();
@@ -117,7 +118,7 @@ final class AccessFile {
     }
 
     /** Reads a section such as <code>{market: {commands: [Checkout]}}</code>. It is empty if that is absent or has a problem. */
-    private static Optional<Map<String, RoutePermissions>> routes(ConfigSection parent, String key) {
+    static Optional<Map<String, RoutePermissions>> routes(ConfigSection parent, String key) {
         return parent.section(key).flatMap(section -> {
             Map<String, RoutePermissions> routes = new HashMap<>();
             for (String route : section.names()) {

@@ -24,6 +24,7 @@ import io.quorate.wal.io.Cleanup;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,13 +60,25 @@ public final class NodeDaemon implements AutoCloseable {
     /** As {@link #start(DaemonConfig, ApplicationCatalog)}, with other periods than users get. */
     public static NodeDaemon start(DaemonConfig config, ApplicationCatalog applications, Periods periods)
             throws IOException {
+        return start(config, applications, periods, UnaryOperator.identity());
+    }
+
+    /** Starts a node whose HTTP callers may act as any user. No setting of a node's file does that. */
+    public static NodeDaemon startForDevelopment(DaemonConfig config, ApplicationCatalog applications)
+            throws IOException {
+        return start(config, applications, Periods.REAL, ServerBuilder::forDevelopment);
+    }
+
+    private static NodeDaemon start(
+            DaemonConfig config, ApplicationCatalog applications, Periods periods, UnaryOperator<ServerBuilder> further)
+            throws IOException {
         preload();
         if (config.tls().isPresent() && config.http().isPresent()) {
             DaemonThreads.unstarted("load-conscrypt", NativeCurves::install).start();
         }
         ApplicationJars jars = ApplicationJars.load(config.applications(), applications);
         try {
-            return startWith(config, jars, periods);
+            return startWith(config, jars, periods, further);
         } catch (Exception | Error e) {
             Cleanup.after(e, jars);
             throw e;
@@ -92,10 +105,10 @@ public final class NodeDaemon implements AutoCloseable {
         }
     }
 
-    private static NodeDaemon startWith(DaemonConfig config, ApplicationJars jars, Periods periods) throws IOException {
+    private static NodeDaemon startWith(DaemonConfig config, ApplicationJars jars, Periods periods, UnaryOperator<ServerBuilder> further) throws IOException {
         NodeBuilder node = nodeBuilder(config, withLedger(jars.catalog()));
         NodeModules.periods(node, periods);
-        QuorateServer server = serverBuilder(config, node).start();
+        QuorateServer server = further.apply(serverBuilder(config, node)).start();
         try {
             NodeModules.attach(server.node(), new DaemonSupport(SettingsInForce.lines(config), LogSetup.nodeLog()));
             NodeOutputs.attach(server, config.dataDirectory());

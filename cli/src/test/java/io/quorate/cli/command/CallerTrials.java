@@ -101,14 +101,14 @@ public record CallerTrials(LocalCluster nodes, TrialCredentials credentials, Sha
             assertThat(tables(operator).call(new Enter("hall"))).isEqualTo("operator");
             assertThat(tables(node).call(new Enter("hall"))).isEqualTo("an anonymous caller");
             assertThat(tables(operator).call(new WhoAmI("hall"))).isEqualTo("operator");
-            assertThatThrownBy(() -> tables(operator).call(new Enter("hall"), key))
-                    .hasMessageContaining("another caller");
+            assertThat(tables(operator).call(new Enter("hall"), key)).isEqualTo("operator");
             for (int at = 1; at <= 3; at++) {
                 assertThat(post(at, "rotated", "/commands/Enter", hall, key.value()))
                         .startsWith("200")
                         .contains("writer");
                 assertThat(post(at, "operator", "/commands/Enter", hall, key.value()))
-                        .startsWith("422");
+                        .startsWith("200")
+                        .contains("operator");
                 assertThat(post(at, "reader", "/queries/WhoAmI", hall))
                         .startsWith("200")
                         .contains("reader");
@@ -120,7 +120,7 @@ public record CallerTrials(LocalCluster nodes, TrialCredentials credentials, Sha
             assertThat(tables(writer)
                             .withReads(ReadConsistency.LINEARIZABLE, ReadPreference.SECONDARY)
                             .call(new Visitors("hall")))
-                    .containsExactly("writer", "operator", "an anonymous caller", "operator");
+                    .containsExactly("writer", "operator", "an anonymous caller", "operator", "operator");
         }
     }
 

@@ -54,6 +54,36 @@ class AccessFileTest {
     }
 
     @Test
+    void eachMistakeInAnIssuerIsNamed() throws IOException {
+        String good = "{name: login, issuer: i, audience: a, keys: 'https://k', routes: {s: {queries: [Q]}}}";
+        Map.of(
+                        good.replace("https", "http"),
+                        "plain http is allowed only on loopback",
+                        good.replace("'https://k'", "absent.json"),
+                        "absent.json cannot be read",
+                        good.replace("'https://k'", "access.yaml"),
+                        "is not a JSON Web Key Set",
+                        good.replace("login", "Log|in"),
+                        "lower-case letters",
+                        good.replace("audience: a, ", ""),
+                        "'issuers.audience' is missing",
+                        good.replace(", routes: {s: {queries: [Q]}}", ""),
+                        "gives its users no permissions",
+                        good.replace("routes:", "role: writer, routes:"),
+                        "unknown key",
+                        good.replace("routes:", "grants: [{claim: c, value: v}], routes:"),
+                        "a grant needs 'routes'",
+                        good + ", " + good.replace("issuer: i", "issuer: j"),
+                        "two issuers have the name 'login'")
+                .forEach((issuers, cause) -> assertThatThrownBy(
+                                () -> AccessFile.read(write("issuers: [" + issuers + "]"), Optional.empty()))
+                        .hasMessageContaining(cause));
+
+        assertThat(AccessFile.read(write("issuers: [" + good + "]"), Optional.empty()).issuerOf("i"))
+                .isPresent();
+    }
+
+    @Test
     void aTokenThatWasPastedIntoTheFileIsNotQuoted() throws IOException {
         String secret = AccessToken.generate().secret();
         Path file = write(secret + ": reader");

@@ -1,5 +1,6 @@
 package io.quorate.server.http;
 
+import io.quorate.server.users.HttpCallers;
 import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.wal.log.Bytes;
@@ -42,6 +43,7 @@ final class Dispatcher {
 
     private final List<HttpRoute> routes;
     private final RequestGuard guard;
+    private final HttpCallers callers;
     private final HttpMetrics metrics;
     private final AcceptedRequests accepted;
     private final AnswerBudget answers;
@@ -74,6 +76,7 @@ final class Dispatcher {
     Dispatcher(
             List<HttpRoute> routes,
             RequestGuard guard,
+            HttpCallers callers,
             HttpMetrics metrics,
             AcceptedRequests accepted,
             HeapShares heap) {
@@ -82,6 +85,7 @@ final class Dispatcher {
                 .sorted(Comparator.comparing(route -> route.lane() != Lane.KEYS))
                 .toList();
         this.guard = guard;
+        this.callers = callers;
         this.metrics = metrics;
         this.accepted = accepted;
         this.answers = new AnswerBudget(heap);
@@ -164,8 +168,10 @@ final class Dispatcher {
                     route.method().equals(method) ? route.match(path) : Optional.empty();
             if (variables.isPresent()) {
                 exchange.route = Optional.of(route);
-                exchange.call = Optional.of(new HttpCall(request, route, variables.get(), guard, answers));
-                return serve(exchange, exchange.call.get());
+                return HttpCall.senderOf(request, callers).thenCompose(sender -> {
+                    exchange.call = Optional.of(new HttpCall(request, route, variables.get(), sender, guard, answers));
+                    return serve(exchange, exchange.call.get());
+                });
             }
         }
         List<String> allowed = routes.stream()
@@ -233,7 +239,8 @@ final class Dispatcher {
         if (lane == Lane.STREAMS) {
             long requestBytes =
                     bodyBytes + exchange.request.getHttpURI().getPathQuery().length();
-            exchange.releases.add(streams.enter(call.account(), StreamPlaces.bytesOf(call.route(), requestBytes)));
+            exchange.releases.add(streams.enter(
+                    call.account(), call.caller().user().isPresent(), StreamPlaces.bytesOf(call.route(), requestBytes)));
             return call.readBody();
         }
         LaneQueues queue = queues.get(lane);

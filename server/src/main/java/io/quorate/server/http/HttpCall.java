@@ -1,5 +1,7 @@
 package io.quorate.server.http;
 
+import io.quorate.server.users.HttpCallers;
+import io.quorate.server.users.Identity;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.cluster.protocol.Credential;
@@ -41,7 +43,8 @@ public final class HttpCall {
     private final RequestGuard guard;
     private final AnswerBudget answers;
     private final Caller caller;
-    private final Supplier<Caller> currentCaller;
+    private final Identity identity;
+    private final Supplier<Identity> currentIdentity;
     /** The variables of the path and the query's parameters, still percent-encoded. */
     private final Map<String, String> parameters;
 
@@ -50,8 +53,14 @@ public final class HttpCall {
 
     private Bytes body = Bytes.EMPTY;
 
+    /** @param sender gives the sender's identity at each moment */
     HttpCall(
-            Request request, HttpRoute route, Map<String, String> variables, RequestGuard guard, AnswerBudget answers) {
+            Request request,
+            HttpRoute route,
+            Map<String, String> variables,
+            Supplier<Identity> sender,
+            RequestGuard guard,
+            AnswerBudget answers) {
         this.request = request;
         this.answers = answers;
         this.executor =
@@ -59,17 +68,25 @@ public final class HttpCall {
         this.route = route;
         this.guard = guard;
         this.parameters = new HashMap<>(variables);
+        String address = Objects.requireNonNullElse(Request.getRemoteAddr(request), "an unknown address");
+        this.currentIdentity = () -> sender.get().from(address);
+        this.identity = currentIdentity.get();
+        this.caller = identity.caller();
+    }
+
+    /** Identifies the sender of a request by its certificate and its token. */
+    static CompletableFuture<Supplier<Identity>> senderOf(Request request, HttpCallers callers) {
         Optional<X509Certificate> certificate = Optional.ofNullable(request.getConnectionMetaData()
                         .getConnection()
                         .getEndPoint()
                         .getSslSessionData())
                 .map(EndPoint.SslSessionData::peerCertificates)
                 .flatMap(chain -> Arrays.stream(chain).findFirst());
-        Optional<String> authorization = header("Authorization");
-        String address = Objects.requireNonNullElse(Request.getRemoteAddr(request), "an unknown address");
-        this.currentCaller =
-                () -> guard.access().identify(certificate, authorization).from(address);
-        this.caller = currentCaller.get();
+        return callers.identify(certificate, header(request, "Authorization"));
+    }
+
+    Identity identity() {
+        return identity;
     }
 
     HttpRoute route() {
@@ -98,7 +115,7 @@ public final class HttpCall {
     /** Returns a problem without the stored values that the caller may not read now. Any thread may call this. */
     public HttpProblem shown(HttpProblem problem) {
         return problem.shownTo(
-                guard.asReaderOfData(currentCaller.get()), guard.access().disclosure());
+                guard.asReaderOfData(currentIdentity.get().caller()), guard.access().disclosure());
     }
 
     /** Does the same for the messages in a reply. The lanes that carry data have none, and their values stay as they are. */
@@ -110,7 +127,7 @@ public final class HttpCall {
         return new HttpReply(reply.status(), reply.headers(), json, reply.producer());
     }
 
-    /** Returns the name under which the node's limits count the caller: that of its certificate or token, or else its IP address. */
+    /** Returns the name under which the node's limits count the caller: that of its user, certificate or token, or else its IP address. */
     public String account() {
         return caller.authenticated() ? caller.name() : caller.address().orElseThrow();
     }
@@ -132,12 +149,12 @@ public final class HttpCall {
 
     /** Demands a role on a shard that the body names, or that a route leads to. */
     public void require(AccessRole role, ShardId shard) {
-        guard.require(this, caller, role, shard);
+        guard.require(this, identity, role, shard);
     }
 
-    /** Demands a role under the policy that is in force now, so that a revocation ends a stream. Any thread may call this. */
+    /** Demands a role under the policy that is in force now, so that a revocation or an expiry ends a stream. Any thread may call this. */
     public void reauthorize(AccessRole role, ShardId shard) {
-        guard.require(this, currentCaller.get(), role, shard);
+        guard.require(this, currentIdentity.get(), role, shard);
     }
 
     /** Writes an action to the audit log under the caller's name. */
@@ -160,6 +177,10 @@ public final class HttpCall {
 
     /** Returns a header; repeated ones are joined with commas. */
     public Optional<String> header(String name) {
+        return header(request, name);
+    }
+
+    private static Optional<String> header(Request request, String name) {
         List<String> values = request.getHeaders().getValuesList(name);
         return values.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", values));
     }

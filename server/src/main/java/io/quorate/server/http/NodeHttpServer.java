@@ -2,17 +2,18 @@ package io.quorate.server.http;
 
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.server.tls.TlsMaterial;
+import io.quorate.server.users.HttpCallers;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.raft.TlsFiles;
-import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.Handler;
@@ -52,8 +53,10 @@ public final class NodeHttpServer implements AutoCloseable {
     private final InetSocketAddress address;
     private final AcceptedRequests accepted;
     private final Dispatcher dispatcher;
+    private final HttpCallers callers;
 
-    private NodeHttpServer(Server server, InetSocketAddress address, AcceptedRequests accepted, Dispatcher dispatcher) {
+    private NodeHttpServer(Server server, InetSocketAddress address, AcceptedRequests accepted, Dispatcher dispatcher, HttpCallers callers) {
+        this.callers = callers;
         this.dispatcher = dispatcher;
         this.accepted = accepted;
         this.server = server;
@@ -83,20 +86,20 @@ public final class NodeHttpServer implements AutoCloseable {
             List<HttpRoute> routes,
             MetricRegistry metrics)
             throws IOException {
-        return start(address, tls, access, routes, metrics, Set.of(), HeapShares.ofJvm());
+        return start(address, tls, access, routes, metrics, HttpSettings.defaults());
     }
 
-    /** Starts serving, and also accepts the {@linkplain HostNames host names} of proxies. */
+    /** Starts serving with further settings. */
     public static NodeHttpServer start(
             InetSocketAddress address,
             Optional<TlsMaterial> tls,
             Supplier<AccessControl> access,
             List<HttpRoute> routes,
             MetricRegistry metrics,
-            Set<String> furtherHosts,
-            HeapShares heap)
+            HttpSettings settings)
             throws IOException {
-        return start(address, tls, new RequestGuard(address, tls, access, furtherHosts), routes, metrics, heap);
+        RequestGuard guard = new RequestGuard(address, tls, access, settings.furtherHosts());
+        return start(address, tls, guard, routes, metrics, settings);
     }
 
     static NodeHttpServer start(
@@ -105,7 +108,7 @@ public final class NodeHttpServer implements AutoCloseable {
             RequestGuard guard,
             List<HttpRoute> routes,
             MetricRegistry metrics,
-            HeapShares heap)
+            HttpSettings settings)
             throws IOException {
         Server server = new Server(threads(), new ScheduledExecutorScheduler("http-timer", true), null);
         ServerConnector connector = connector(
@@ -113,7 +116,15 @@ public final class NodeHttpServer implements AutoCloseable {
                 address,
                 tls.map(material -> secured(material, guard.access().isEnforced())));
         AcceptedRequests accepted = new AcceptedRequests();
-        Dispatcher dispatcher = new Dispatcher(routes, guard, new HttpMetrics(metrics), accepted, heap);
+        HttpCallers callers = new HttpCallers(
+                guard::access,
+                settings.development(),
+                settings.heap(),
+                server.getThreadPool(),
+                InstantSource.system(),
+                System::nanoTime);
+        Dispatcher dispatcher =
+                new Dispatcher(routes, guard, callers, new HttpMetrics(metrics), accepted, settings.heap());
         server.setHandler(new Handler.Abstract.NonBlocking() {
             @Override
             public boolean handle(Request request, Response response, Callback callback) {
@@ -133,7 +144,24 @@ public final class NodeHttpServer implements AutoCloseable {
                     e);
         }
         return new NodeHttpServer(
-                server, new InetSocketAddress(address.getAddress(), connector.getLocalPort()), accepted, dispatcher);
+                server, new InetSocketAddress(address.getAddress(), connector.getLocalPort()), accepted, dispatcher, callers);
+    }
+
+    /** Begins to accept the users of the policy's issuers, and keeps copies of their keys in a directory. */
+    public void acceptUsers(Path keyDirectory) {
+        callers.acceptUsers(keyDirectory);
+        pollKeysLater();
+    }
+
+    /** A scheduler that has stopped takes no more tasks, which ends the polls. */
+    private void pollKeysLater() {
+        server.getScheduler()
+                .schedule(
+                        () -> {
+                            pollKeysLater();
+                            callers.poll();
+                        },
+                        HttpCallers.POLL_PERIOD);
     }
 
     /** Returns true while a further change stream would be refused. */

@@ -1,6 +1,7 @@
 package io.quorate.server.http;
 
 import io.quorate.server.tls.TlsMaterial;
+import io.quorate.server.users.Identity;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
@@ -89,22 +90,32 @@ final class RequestGuard {
                         && call.caller().hasOnAnyShard(role);
     }
 
-    void require(HttpCall call, AccessRole role) {
-        require(call, call.caller(), role);
-    }
-
     /** Demands a role on the shard in the path if that is the route's scope, and otherwise on the whole cluster. */
-    void require(HttpCall call, Caller caller, AccessRole role) {
+    void require(HttpCall call, AccessRole role) {
+        Caller caller = accepted(call, call.identity());
         if (caller.has(role) || requirePermission(call, caller, role)) {
             return;
         }
         if (caller.shards().equals(ShardRoles.NONE) || RouteScope.of(call.route()) != RouteScope.PATH) {
             throw denial(caller, access().deny(caller, role, call.describe()));
         }
-        require(call, caller, role, shardInPath(call));
+        require(call, call.identity(), role, shardInPath(call));
     }
 
-    void require(HttpCall call, Caller caller, AccessRole role, ShardId shard) {
+    /** @throws HttpProblem with the cause, if the caller's token was not accepted */
+    private Caller accepted(HttpCall call, Identity identity) {
+        identity.flaw().ifPresent(flaw -> {
+            if (flaw.passing()) {
+                throw new HttpProblem(503, "TOKEN_UNCHECKED", flaw.reason());
+            }
+            access().auditRefusal(identity.caller(), call.describe() + ": " + flaw.reason());
+            throw new HttpProblem(401, "UNAUTHENTICATED", flaw.reason());
+        });
+        return identity.caller();
+    }
+
+    void require(HttpCall call, Identity identity, AccessRole role, ShardId shard) {
+        Caller caller = accepted(call, identity);
         if (!caller.has(role, shard) && !requirePermission(call, caller, role)) {
             throw denial(caller, access().deny(caller, role, shard, call.describe()));
         }

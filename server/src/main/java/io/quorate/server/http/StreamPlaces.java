@@ -8,6 +8,9 @@ import io.quorate.wal.resource.HeapShares;
  * callers. {@link AnswerBudget} counts the results of watches. Thread-safe.
  */
 final class StreamPlaces {
+    /** Anyone may be able to sign up, so a user gets far less than the share of a backend's token. */
+    static final int MAX_PER_USER = 128;
+
     /** The objects of a connection, its request and its stream. */
     private static final int STREAM_BYTES = 12 << 10;
 
@@ -34,8 +37,11 @@ final class StreamPlaces {
      *
      * @throws HttpProblem if the caller has used up its share
      */
-    Runnable enter(String caller, long streamBytes) {
-        if (!places.tryTake(caller, 1)) {
+    Runnable enter(String caller, boolean isUser, long streamBytes) {
+        if (isUser && places.heldBy(caller) >= MAX_PER_USER) {
+            throw new HttpProblem(
+                    503, "BUSY", "a user may have " + MAX_PER_USER + " open streams on a node; close some");
+        } else if (!places.tryTake(caller, 1)) {
             throw refusal(caller, places.capacity() + " streams");
         } else if (!bytes.tryTake(caller, streamBytes)) {
             places.giveBack(caller, 1);

@@ -55,7 +55,7 @@ class DispatcherTest {
                 new RequestGuard(configured, Optional.empty(), () -> access, Set.of()),
                 routes,
                 new MetricRegistry(),
-                HeapShares.ofJvm());
+                HttpSettings.defaults());
     }
 
     @AfterEach
@@ -169,7 +169,7 @@ class DispatcherTest {
                 new RequestGuard(LOOPBACK, Optional.empty(), access::get, Set.of()),
                 List.of(route),
                 new MetricRegistry(),
-                HeapShares.ofJvm());
+                HttpSettings.defaults());
         List<Socket> held = new ArrayList<>();
         for (int i = 0; i < Lane.CONFIRMATIONS.maxRunning; i++) {
             held.add(open("PUT /slot", HOST));

@@ -12,7 +12,7 @@ class StreamPlacesTest {
     private static final int SMALL = 13 << 10;
 
     private static List<Runnable> open(StreamPlaces places, String caller, int streams, int bytes) {
-        return Stream.generate(() -> places.enter(caller, bytes)).limit(streams).toList();
+        return Stream.generate(() -> places.enter(caller, false, bytes)).limit(streams).toList();
     }
 
     @Test
@@ -20,7 +20,7 @@ class StreamPlacesTest {
         StreamPlaces places = new StreamPlaces(new HeapShares(384 << 20));
         List<Runnable> backend = open(places, "backend", 4096, SMALL);
 
-        assertThatThrownBy(() -> places.enter("backend", SMALL)).hasMessageContaining("has 4096 open streams");
+        assertThatThrownBy(() -> places.enter("backend", false, SMALL)).hasMessageContaining("has 4096 open streams");
         assertThat(places.refusesAny()).isTrue();
         assertThat(open(places, "other", 800, SMALL)).hasSize(800);
 
@@ -36,5 +36,18 @@ class StreamPlacesTest {
         assertThatThrownBy(() -> open(places, "backend", 300, 64 << 10))
                 .hasMessageContaining("has 204 open streams, which is its share of the node's 16 MiB");
         assertThat(open(places, "other", 100, SMALL)).hasSize(100);
+    }
+
+    @Test
+    void aUserHasAFewStreamsAndLeavesTheRestToOthers() {
+        StreamPlaces places = new StreamPlaces(new HeapShares(1L << 30));
+        List<Runnable> open = Stream.generate(() -> places.enter("user ann", true, SMALL))
+                .limit(StreamPlaces.MAX_PER_USER)
+                .toList();
+
+        assertThatThrownBy(() -> places.enter("user ann", true, SMALL)).hasMessageContaining("128 open streams");
+        places.enter("user bob", true, SMALL);
+        open.getFirst().run();
+        places.enter("user ann", true, SMALL);
     }
 }

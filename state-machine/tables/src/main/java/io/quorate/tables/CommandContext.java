@@ -49,13 +49,13 @@ final class CommandContext {
         return context;
     }
 
-    Caller caller() {
+    Caller caller(int featureLevel) {
         if (ofMessage) {
             return Caller.MESSAGE;
         }
         return entry.record().timer().isPresent()
                 ? Caller.TIMER
-                : Caller.client(entry.record().caller());
+                : Caller.client(entry.record().caller(), featureLevel >= VersionSupport.USERS);
     }
 
     long revision(StateTransaction transaction) {

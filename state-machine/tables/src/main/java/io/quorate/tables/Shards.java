@@ -1,5 +1,6 @@
 package io.quorate.tables;
 
+import io.quorate.statemachine.access.User;
 import io.quorate.statemachine.app.Codec;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
@@ -23,6 +24,9 @@ import java.util.function.Supplier;
 /** The shards that a client reaches. */
 interface Shards {
     ShardClient at(Supplier<List<Bytes>> routingKeys);
+
+    /** @throws IllegalStateException if the client may not call for a user */
+    Shards forUser(User user);
 
     /** Returns one of the shards, for a question that each can answer. */
     CompletableFuture<ShardClient> any();
@@ -55,6 +59,11 @@ interface Shards {
     record Single(ShardClient shard) implements Shards {
         public Single {
             Objects.requireNonNull(shard, "shard");
+        }
+
+        @Override
+        public Shards forUser(User user) {
+            return new Single(shard.forUser(user));
         }
 
         @Override
@@ -91,6 +100,11 @@ interface Shards {
     record Routed(ShardSet router) implements Shards {
         public Routed {
             Objects.requireNonNull(router, "router");
+        }
+
+        @Override
+        public Shards forUser(User user) {
+            return new Routed(UserRoute.of(router, user));
         }
 
         @Override

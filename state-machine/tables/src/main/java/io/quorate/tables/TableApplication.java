@@ -399,7 +399,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
 
     @Override
     public final Bytes query(Bytes named, StateView view) {
-        return queries.answer(CallerQuery.anonymous(named), Caller.client(CallerQuery.callerOf(named)), view);
+        return queries.answer(CallerQuery.anonymous(named), Caller.client(CallerQuery.callerOf(named), true), view);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.tables;
 
+import io.quorate.statemachine.access.User;
 import io.quorate.statemachine.app.Codec;
 import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.client.ReadPreference;
@@ -107,6 +108,17 @@ public final class TableClient {
      */
     public TableClient withReads(ReadConsistency newConsistency, ReadPreference newPreference) {
         return new TableClient(schema, shards, commands, newConsistency, newPreference);
+    }
+
+    /**
+     * Returns a client whose requests come from a user whom your program has authenticated. It is cheap, so make one for each request. The
+     * access policy does not limit it: your program and the handlers decide what the user may do. Commands need feature level 14.
+     *
+     * @throws IllegalStateException unless this client uses a node's own {@code client()}, or the route of a {@code ShardDriver}
+     */
+    public TableClient as(User user) {
+        return new TableClient(
+                schema, shards.forUser(Objects.requireNonNull(user, "user")), commands, consistency, preference);
     }
 
     /**

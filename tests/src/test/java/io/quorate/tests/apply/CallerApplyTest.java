@@ -2,6 +2,8 @@ package io.quorate.tests.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.access.CallerNames;
+import io.quorate.statemachine.access.User;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.store.Keyspace;
@@ -128,6 +130,33 @@ class CallerApplyTest {
         assertThat(apply(KEYED.forwardedFor("ann"))).isEqualTo(3L);
         assertThat(apply(KEYED.calledBy(ANN))).isEqualTo(3L);
         assertThat(apply(KEYED.forwardedFor("bob"))).isEqualTo(RejectReason.IDEMPOTENCY_KEY_REUSED);
+    }
+
+    @Test
+    void fromLevelFourteenEachCallerHasItsOwnKeysWhateverItsClaims() {
+        raise(VersionSupport.USERS);
+        User ann = User.of("login", "ann");
+        List<LogRecord> records = List.of(
+                KEYED,
+                KEYED.calledBy(ANN),
+                KEYED.forwardedFor("bob"),
+                KEYED.forwardedFor(CallerNames.encode(ann.with("tenant", "acme"))),
+                KEYED.forwardedFor(CallerNames.encode(User.of("partner", "ann"))));
+
+        assertThat(records.stream().map(this::apply)).containsExactly(3L, 4L, 5L, 6L, 7L);
+        assertThat(records.stream().map(this::apply)).containsExactly(3L, 4L, 5L, 6L, 7L);
+        assertThat(apply(KEYED.forwardedFor(CallerNames.encode(ann)))).isEqualTo(6L);
+    }
+
+    @Test
+    void aKeyFromBelowLevelFourteenIsStillRepeatedAndIsInNoUsersWay() {
+        raise(VersionSupport.SERVICES);
+        Object first = apply(KEYED.calledBy(ANN));
+        raise(VersionSupport.USERS);
+
+        assertThat(apply(KEYED.calledBy(ANN))).isEqualTo(first);
+        assertThat(apply(KEYED.calledBy(BOB))).isEqualTo(RejectReason.IDEMPOTENCY_KEY_REUSED);
+        assertThat(apply(KEYED.forwardedFor("login|ann"))).isEqualTo(5L);
     }
 
     @Test

@@ -16,7 +16,38 @@ class PlantedCallerBugsTest {
     private static final PatchedTestRun STREAM =
             new PatchedTestRun("state-machine/cluster", "io.quorate.statemachine.service.StreamCallerTest");
 
+    private static final PatchedTestRun TOKENS =
+            new PatchedTestRun("server", "io.quorate.server.users.HttpCallersTest");
+
     enum PlantedBug {
+        CALLERS_SHARE_THEIR_KEYS(
+                APPLY,
+                "fromLevelFourteenEachCallerHasItsOwnKeysWhateverItsClaims",
+                Patch.ofMain(
+                        "state-machine/store",
+                        "io.quorate.statemachine.store.replica.StoredAnswers",
+                        "new Encoder().text16(name).raw(key)",
+                        "new Encoder().raw(key)")),
+        A_CLIENT_CHOOSES_ITS_USER(
+                STREAM,
+                "onlyAPortWithoutAPolicyKeepsAUserThatAClientClaims",
+                Patch.ofMain(
+                        "state-machine/cluster",
+                        "io.quorate.statemachine.service.StreamCaller",
+                        "return access.isEmpty() && claimed",
+                        "return claimed")),
+        ANY_SIGNATURE_PASSES(
+                TOKENS,
+                "eachWrongSignatureIsRefusedWithItsCause",
+                Patch.ofMain(
+                        "server",
+                        "io.quorate.server.users.TokenCheck",
+                        "key -> verifies(token, key)",
+                        "key -> key != null")),
+        A_WITHDRAWN_KEY_STAYS_VALID(
+                TOKENS,
+                "aNewKeyWorksAtOnceAndAWithdrawnOneEndsItsUsers",
+                Patch.ofMain("server", "io.quorate.server.users.Verdict", " && source.known() == keys", "")),
         A_SESSION_ANSWERS_ANYONE(
                 APPLY,
                 "noOtherCallerReadsForgetsOrEndsASession",

@@ -3,6 +3,7 @@ package io.quorate.tests.tables;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.statemachine.access.User;
 import io.quorate.statemachine.client.TypedShard.NoResultException;
 import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.tables.Caller;
@@ -73,6 +74,7 @@ class CallersTest {
     private static String describe(Reads state) {
         Caller caller = state.caller();
         return caller.name().orElse("")
+                + caller.user().map(user -> user.claims().toString()).orElse("")
                 + (caller.isAnonymous() ? "<anonymous>" : "")
                 + (caller.isTimer() ? "<timer>" : "")
                 + (caller.isMessage() ? "<message>" : "");
@@ -121,19 +123,34 @@ class CallersTest {
             Visit second = anyone.call(new Enter("hall"), ofAnyone);
             shard.splitAt("m");
 
-            assertReused(as("bob", shard), KEY);
-            assertReused(anyone, KEY);
-            assertReused(as("ann", shard), ofAnyone);
+            assertThat(as("bob", shard).call(new Enter("hall"), KEY).caller()).isEqualTo("bob");
+            assertThat(anyone.call(new Enter("hall"), KEY)).isNotIn(first, second);
+            assertThat(as("ann", shard).call(new Enter("hall"), ofAnyone)).isNotIn(first, second);
+            assertThatThrownBy(() -> as("ann", shard).call(new Enter("attic"), KEY))
+                    .isInstanceOf(NoResultException.class)
+                    .hasMessageContaining("IDEMPOTENCY_KEY_REUSED");
             assertThat(as("ann", shard).call(new Enter("hall"), KEY)).isEqualTo(first);
             assertThat(anyone.call(new Enter("hall"), ofAnyone)).isEqualTo(second);
-            assertThat(anyone.call(new Visitors("hall"))).containsExactly("ann", "<anonymous>");
+            assertThat(anyone.call(new Visitors("hall")))
+                    .containsExactly("ann", "<anonymous>", "bob", "<anonymous>", "ann");
         }
     }
 
-    private static void assertReused(TableClient caller, IdempotencyKey key) {
-        assertThatThrownBy(() -> caller.call(new Enter("hall"), key))
-                .isInstanceOf(NoResultException.class)
-                .hasMessageContaining("IDEMPOTENCY_KEY_REUSED");
+    @Test
+    void aUserAndItsClaimsAreTheSameInAReplay() {
+        try (ShardDriver shard = open()) {
+            TableClient anyone = TableClient.of(SCHEMA, shard.route());
+            TableClient ann = anyone.as(User.of("login", "ann").with("tenant", "acme"));
+            ann.call(new Haunt("hall"));
+            ann.as(User.of("partner", "ann")).call(new Enter("hall"));
+            shard.deliverMessages();
+            shard.crash();
+
+            assertThat(anyone.call(new Visitors("hall")))
+                    .containsExactly("login|ann{tenant=[acme]}", "partner|ann{}", "<message>");
+            shard.splitAt("m");
+            assertThat(ann.call(new WhoAreWe())).isEqualTo("login|ann{tenant=[acme]}+login|ann{tenant=[acme]}");
+        }
     }
 
     @Test

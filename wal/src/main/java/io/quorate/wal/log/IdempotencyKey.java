@@ -3,8 +3,9 @@ package io.quorate.wal.log;
 import io.quorate.topology.api.Stable;
 
 /**
- * A writer's name for one append, with which any client can repeat it safely. All writers of a shard share one space of keys, so use a
- * random UUID or an id of the operation that is unique in the shard. In a shard of tables, only the same caller can repeat it.
+ * A writer's name for one append, with which any client can repeat it safely. In a shard of tables at feature level 14, each
+ * named caller has its own space of keys. All other writers of a shard share one, so use a random UUID or an id of the operation that is
+ * unique in the shard.
  *
  * @param value 1 to 255 printable ASCII characters; case matters
  */

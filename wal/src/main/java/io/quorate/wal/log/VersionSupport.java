@@ -67,6 +67,9 @@ public record VersionSupport(VersionRange featureLevels, VersionRange applyVersi
     /** The level of release 0.10. The table in {@code docs/internals/earlier-releases.md} lists what it adds. */
     public static final int SAFE_DEFAULTS = 14;
 
+    /** From this feature level on a command's caller may be an end user, and each caller has idempotency keys of its own. */
+    public static final int USERS = 14;
+
     /** Feature levels of this build: what may lie in a log, beside what the application puts there. */
     public static final VersionRange FEATURE_LEVELS = new VersionRange(1, SAFE_DEFAULTS);
 

@@ -43,7 +43,9 @@ public record HeapShares(long totalBytes) {
         /** The open watches and change streams of HTTP, without the results of watches. */
         HTTP_STREAMS(4),
         /** The HTTP answers and the results of watches that clients have yet to read. */
-        HTTP_ANSWERS(4);
+        HTTP_ANSWERS(4),
+        /** The users whose tokens the HTTP API has checked. */
+        HTTP_TOKENS(32);
 
         private final int divisor;
 

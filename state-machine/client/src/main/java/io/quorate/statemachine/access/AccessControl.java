@@ -90,11 +90,18 @@ public final class AccessControl {
             return new Caller(name, certificate.isPresent(), Optional.of(AccessRole.NODE));
         }
         return authorization
-                .filter(header -> header.regionMatches(true, 0, BEARER, 0, BEARER.length()))
-                .map(header ->
-                        current.get().ofToken(header.substring(BEARER.length()).strip()))
+                .flatMap(AccessControl::bearerToken)
+                .map(current.get()::ofToken)
                 .or(() -> certificate.map(shown -> current.get().ofCertificate(shown.getSubjectX500Principal())))
                 .orElseGet(() -> new Caller(ANONYMOUS, false, Optional.empty()));
+    }
+
+    /** Returns the token in the value of an {@code Authorization} header, unless that has another scheme. */
+    @Internal
+    public static Optional<String> bearerToken(String authorization) {
+        return authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
+                ? Optional.of(authorization.substring(BEARER.length()).strip())
+                : Optional.empty();
     }
 
     /** Writes to the audit log that a caller lacks a role, and returns the message for the caller. */

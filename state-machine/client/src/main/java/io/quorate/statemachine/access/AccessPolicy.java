@@ -3,7 +3,6 @@ package io.quorate.statemachine.access;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
-import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -16,7 +15,10 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
 
-/** Gives roles or permissions to certificates, by their common name, and to tokens, by their hash. Everyone else has none. Immutable. */
+/**
+ * Gives roles or permissions to certificates, by their common name, and to tokens, by their hash, and permissions to the users of
+ * issuers. Everyone else has none. Immutable.
+ */
 @Stable
 public final class AccessPolicy {
     private static final String ANY = "*";
@@ -43,7 +45,7 @@ public final class AccessPolicy {
         }
 
         Caller heldBy(String name) {
-            return new Caller(name, true, role, shards, routes, Optional.empty());
+            return new Caller(name, true, role, shards, routes, Optional.empty(), Optional.empty());
         }
     }
 
@@ -51,7 +53,11 @@ public final class AccessPolicy {
     /** The callers by the hashes of their tokens, in hexadecimal. */
     private final Map<String, Caller> tokens;
 
+    /** By the value of {@code iss}. */
+    private final Map<String, Issuer> issuers;
+
     private AccessPolicy(Builder builder) {
+        this.issuers = Map.copyOf(builder.issuers);
         this.certificates = Map.copyOf(builder.certificates);
         this.tokens = Map.copyOf(builder.tokens);
     }
@@ -60,12 +66,17 @@ public final class AccessPolicy {
         return new Builder();
     }
 
-    /** Identifies the subject of a certificate that TLS has verified. It has a role only if it has exactly one common name. */
+    /**
+     * Identifies the subject of a certificate that TLS has verified. It has a role only if it has exactly one common name, and if a handler
+     * could not take that for a {@link User}'s.
+     */
     @Internal
     public Caller ofCertificate(X500Principal subject) {
         return commonName(subject)
-                .flatMap(name -> NamePatterns.best(certificates.keySet(), name))
-                .map(certificates::get)
+                .flatMap(name -> NamePatterns.best(certificates.keySet(), name)
+                        .map(certificates::get)
+                        .filter(grant ->
+                                !CallerNames.isUser(name) || grant.role().equals(Optional.of(AccessRole.NODE))))
                 .orElse(Grant.NONE)
                 .heldBy(subject.getName());
     }
@@ -79,13 +90,20 @@ public final class AccessPolicy {
     /** Identifies the holder of a token that another cluster has verified. */
     @Internal
     public Caller ofTokenHash(byte[] hash) {
-        Caller found = new Caller("unknown token", false, Optional.empty());
-        for (Map.Entry<String, Caller> token : tokens.entrySet()) {
-            if (MessageDigest.isEqual(hash, HexFormat.of().parseHex(token.getKey()))) {
-                found = token.getValue();
-            }
-        }
-        return found;
+        // The time of the look-up can reveal a part of a hash, from which no token follows.
+        Caller found = tokens.get(HexFormat.of().formatHex(hash));
+        return found != null ? found : new Caller("unknown token", false, Optional.empty());
+    }
+
+    /** Returns the issuer whose tokens have this value of {@code iss}. */
+    @Internal
+    public Optional<Issuer> issuerOf(String iss) {
+        return Optional.ofNullable(issuers.get(iss));
+    }
+
+    @Internal
+    public List<Issuer> issuers() {
+        return List.copyOf(issuers.values());
     }
 
     /** Returns the hashes of all tokens that have a caller's name, in hexadecimal; none for a certificate. */
@@ -96,6 +114,34 @@ public final class AccessPolicy {
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();
+    }
+
+    static Map<ShardId, RoutePermissions> checkedRoutes(Map<String, RoutePermissions> routes) {
+        if (routes.isEmpty()) {
+            throw new IllegalArgumentException("list at least one route");
+        }
+        if (routes.containsKey(ShardId.METADATA.value())) {
+            throw new IllegalArgumentException("the shard 'meta' is open only to roles on the whole cluster");
+        }
+        Map<ShardId, RoutePermissions> named = new HashMap<>();
+        routes.forEach((route, permissions) -> named.put(routeName(route), permissions));
+        return Map.copyOf(named);
+    }
+
+    private static ShardId routeName(String text) {
+        try {
+            return new ShardId(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("'" + text + "' is not the name of a route, such as 'market'", e);
+        }
+    }
+
+    static String checkedTokenName(String name) {
+        if (!name.matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}")) {
+            throw new IllegalArgumentException(
+                    "a token's name has 1 to 64 letters, digits and characters of ._@-, and starts with a letter or digit");
+        }
+        return name;
     }
 
     static Optional<String> commonName(X500Principal subject) {
@@ -116,23 +162,26 @@ public final class AccessPolicy {
     public boolean equals(Object other) {
         return other instanceof AccessPolicy policy
                 && certificates.equals(policy.certificates)
-                && tokens.equals(policy.tokens);
+                && tokens.equals(policy.tokens)
+                && issuers.equals(policy.issuers);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(certificates, tokens);
+        return Objects.hash(certificates, tokens, issuers);
     }
 
     @Override
     public String toString() {
-        return "AccessPolicy[certificates=" + certificates.size() + ", tokens=" + tokens.size() + "]";
+        return "AccessPolicy[certificates=" + certificates.size() + ", tokens=" + tokens.size()
+                + (issuers.isEmpty() ? "" : ", issuers=" + issuers.size()) + "]";
     }
 
     /** Collects the entries of a policy. Its methods throw {@link IllegalArgumentException} for invalid or repeated entries. */
     public static final class Builder {
         private final Map<String, Grant> certificates = new HashMap<>();
         private final Map<String, Caller> tokens = new HashMap<>();
+        private final Map<String, Issuer> issuers = new HashMap<>();
 
         private Builder() {}
 
@@ -172,28 +221,8 @@ public final class AccessPolicy {
             if (!before.routes().isEmpty()) {
                 throw new IllegalArgumentException("the routes of certificate '" + commonName + "' are listed twice");
             }
-            certificates.put(commonName, new Grant(before.role(), before.shards(), checked(routes)));
+            certificates.put(commonName, new Grant(before.role(), before.shards(), checkedRoutes(routes)));
             return this;
-        }
-
-        private static Map<ShardId, RoutePermissions> checked(Map<String, RoutePermissions> routes) {
-            if (routes.isEmpty()) {
-                throw new IllegalArgumentException("list at least one route");
-            }
-            if (routes.containsKey(ShardId.METADATA.value())) {
-                throw new IllegalArgumentException("the shard 'meta' is open only to roles on the whole cluster");
-            }
-            Map<ShardId, RoutePermissions> named = new HashMap<>();
-            routes.forEach((route, permissions) -> named.put(routeName(route), permissions));
-            return Map.copyOf(named);
-        }
-
-        private static ShardId routeName(String text) {
-            try {
-                return new ShardId(text);
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("'" + text + "' is not the name of a route, such as 'market'", e);
-            }
         }
 
         private Grant grantOf(String commonName) {
@@ -228,14 +257,11 @@ public final class AccessPolicy {
          * @param routes the permissions by the name of a route, or of a single shard
          */
         public Builder tokenOnRoutes(String name, Map<String, RoutePermissions> routes, String sha256) {
-            return token(name, new Grant(Optional.empty(), ShardRoles.NONE, checked(routes)), sha256);
+            return token(name, new Grant(Optional.empty(), ShardRoles.NONE, checkedRoutes(routes)), sha256);
         }
 
         private Builder token(String name, Grant grant, String sha256) {
-            if (!name.matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}")) {
-                throw new IllegalArgumentException(
-                        "a token's name has 1 to 64 letters, digits and characters of ._@-, and starts with a letter or digit");
-            }
+            checkedTokenName(name);
             if (grant.role().equals(Optional.of(AccessRole.NODE))) {
                 throw new IllegalArgumentException(
                         "token '" + name + "' cannot have the role node; only a certificate can");
@@ -247,6 +273,21 @@ public final class AccessPolicy {
             Caller caller = grant.heldBy(CallerNames.TOKEN + name);
             if (tokens.putIfAbsent(sha256.toLowerCase(Locale.ROOT), caller) != null) {
                 throw new IllegalArgumentException("the hash of token '" + name + "' is listed twice");
+            }
+            return this;
+        }
+
+        /** Lets the users of an OpenID Connect provider call the HTTP API. */
+        public Builder issuer(Issuer issuer) {
+            if (!issuer.permitsAnything()) {
+                throw new IllegalArgumentException("issuer '" + issuer.name() + "' gives its users no permissions");
+            }
+            if (issuers.values().stream().anyMatch(other -> other.name().equals(issuer.name()))) {
+                throw new IllegalArgumentException(
+                        "two issuers have the name '" + issuer.name() + "', which would mix up their users");
+            }
+            if (issuers.putIfAbsent(issuer.issuer(), issuer) != null) {
+                throw new IllegalArgumentException("the issuer " + issuer.issuer() + " is listed twice");
             }
             return this;
         }

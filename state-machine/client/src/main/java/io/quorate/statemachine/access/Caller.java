@@ -8,11 +8,12 @@ import java.util.Optional;
 /**
  * The sender of a request.
  *
- * @param name for messages and the audit log: a certificate's subject, or {@code token NAME}; never a secret
+ * @param name for messages and the audit log: a certificate's subject, {@code token NAME} or {@code user NAME}; never a secret
  * @param authenticated whether it showed a trusted certificate or a known token
  * @param role its role on the whole cluster, if it has one
  * @param shards its further roles on single shards
  * @param routes its permissions, by the name of a route or a shard. A caller that has any has no role
+ * @param user the end user that it is, if any
  * @param address the IP address of its connection, if that is known
  */
 public record Caller(
@@ -21,6 +22,7 @@ public record Caller(
         Optional<AccessRole> role,
         ShardRoles shards,
         Map<ShardId, RoutePermissions> routes,
+        Optional<User> user,
         Optional<String> address) {
     public Caller {
         routes = Map.copyOf(routes);
@@ -37,7 +39,7 @@ public record Caller(
             Optional<AccessRole> role,
             ShardRoles shards,
             Optional<String> address) {
-        this(name, authenticated, role, shards, Map.of(), address);
+        this(name, authenticated, role, shards, Map.of(), Optional.empty(), address);
     }
 
     /** Creates a caller without an address or roles on single shards. */
@@ -45,9 +47,19 @@ public record Caller(
         this(name, authenticated, role, ShardRoles.NONE, Optional.empty());
     }
 
+    public static Caller ofUser(User user, Optional<AccessRole> role, Map<ShardId, RoutePermissions> routes) {
+        return new Caller(
+                "user " + user.name(), true, role, ShardRoles.NONE, routes, Optional.of(user), Optional.empty());
+    }
+
+    /** @throws IllegalArgumentException if no token can have the name */
+    public static Caller ofToken(String name, AccessRole role) {
+        return new Caller(CallerNames.TOKEN + AccessPolicy.checkedTokenName(name), true, Optional.of(role));
+    }
+
     /** Returns this caller with the address that the audit log shows. */
     public Caller from(String remoteAddress) {
-        return new Caller(name, authenticated, role, shards, routes, Optional.of(remoteAddress));
+        return new Caller(name, authenticated, role, shards, routes, user, Optional.of(remoteAddress));
     }
 
     /** Returns whether the caller has permissions in place of a role. */

@@ -2,6 +2,7 @@ package io.quorate.statemachine.access;
 
 import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -34,6 +35,18 @@ public record RoutePermissions(Set<String> commands, Set<String> queries, Set<St
             }
         }
         return Set.copyOf(names);
+    }
+
+    /** Returns the permissions of both. */
+    RoutePermissions and(RoutePermissions other) {
+        return new RoutePermissions(
+                union(commands, other.commands), union(queries, other.queries), union(outboxes, other.outboxes));
+    }
+
+    private static Set<String> union(Set<String> first, Set<String> second) {
+        Set<String> all = new HashSet<>(first);
+        all.addAll(second);
+        return all;
     }
 
     @Internal

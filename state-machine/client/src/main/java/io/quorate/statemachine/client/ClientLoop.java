@@ -162,6 +162,14 @@ final class ClientLoop {
         }
     }
 
+    void requireOfNode() {
+        if (routing == QuorateClient.NETWORK) {
+            throw new IllegalStateException(
+                    "a remote client cannot call for a user; use node.client() in the program that embeds the node,"
+                            + " or pass the user's token to the HTTP API");
+        }
+    }
+
     /** @throws IllegalStateException on the client's own thread */
     void mayWait() {
         if (isOwnThread()) {

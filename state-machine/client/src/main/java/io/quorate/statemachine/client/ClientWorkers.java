@@ -30,6 +30,11 @@ public final class ClientWorkers {
         return ((ShardHandle) client.shard(shard)).direct();
     }
 
+    /** @throws IllegalStateException unless the client is a node's own */
+    public static void requireOfNode(QuorateClient client) {
+        client.loop().requireOfNode();
+    }
+
     /** Returns a view of a {@link #direct} handle whose requests name a caller. A node believes that only of another node. */
     public static ShardClient forwardedFor(ShardClient direct, String caller) {
         DirectShard plain = (DirectShard) direct;

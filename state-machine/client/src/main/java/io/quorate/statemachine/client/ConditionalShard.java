@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.statemachine.access.User;
 import io.quorate.statemachine.client.core.AppendConditions;
 import io.quorate.statemachine.client.core.AppendOrder;
 import io.quorate.statemachine.host.QueryResult;
@@ -31,6 +32,11 @@ record ConditionalShard(ShardHandle shard, ClientLoop loop, AppendConditions con
     @Override
     public ShardClient fenced(FencingToken other) {
         return new ConditionalShard(shard, loop, conditions.with(other), order);
+    }
+
+    @Override
+    public ShardClient forUser(User user) {
+        return new ConditionalShard(shard, loop, conditions.forwardedFor(shard.callerOf(user)), order);
     }
 
     @Override
@@ -66,22 +72,22 @@ record ConditionalShard(ShardHandle shard, ClientLoop loop, AppendConditions con
     @Override
     public CompletableFuture<QueryResult> query(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
-        return shard.query(query, consistency, preference, timeout);
+        return shard.query(conditions.named(query), consistency, preference, timeout);
     }
 
     @Override
     public CompletableFuture<QueryResult> query(Bytes query, ReadPreference preference, Duration timeout) {
-        return shard.query(query, preference, timeout);
+        return shard.query(conditions.named(query), preference, timeout);
     }
 
     @Override
     public QueryResult queryAndWait(Bytes query, ReadPreference preference, Duration timeout) {
-        return shard.queryAndWait(query, preference, timeout);
+        return shard.queryAndWait(conditions.named(query), preference, timeout);
     }
 
     @Override
     public QueryResult queryAndWait(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
-        return shard.queryAndWait(query, consistency, preference, timeout);
+        return shard.queryAndWait(conditions.named(query), consistency, preference, timeout);
     }
 }

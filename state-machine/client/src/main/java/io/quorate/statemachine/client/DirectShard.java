@@ -1,8 +1,8 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.statemachine.access.User;
 import io.quorate.statemachine.client.core.AppendConditions;
 import io.quorate.statemachine.client.core.AppendOrder;
-import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
@@ -36,6 +36,11 @@ record DirectShard(ShardHandle shard, AppendConditions conditions, AppendOrder o
     }
 
     @Override
+    public ShardClient forUser(User user) {
+        return new DirectShard(shard, conditions.forwardedFor(shard.callerOf(user)), order);
+    }
+
+    @Override
     public ShardClient idempotent(IdempotencyKey key) {
         return new DirectShard(shard, conditions.with(key), order);
     }
@@ -53,17 +58,13 @@ record DirectShard(ShardHandle shard, AppendConditions conditions, AppendOrder o
 
     @Override
     public CompletableFuture<QueryResult> query(Bytes query, ReadPreference preference, Duration timeout) {
-        return shard.ask(named(query), Optional.empty(), preference, timeout, new CompletableFuture<>());
+        return shard.ask(conditions.named(query), Optional.empty(), preference, timeout, new CompletableFuture<>());
     }
 
     @Override
     public CompletableFuture<QueryResult> query(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
-        return shard.ask(named(query), Optional.of(consistency), preference, timeout, new CompletableFuture<>());
-    }
-
-    private Bytes named(Bytes query) {
-        return conditions.caller().isEmpty() ? query : CallerQuery.as(conditions.caller(), query);
+        return shard.ask(conditions.named(query), Optional.of(consistency), preference, timeout, new CompletableFuture<>());
     }
 
     @Override

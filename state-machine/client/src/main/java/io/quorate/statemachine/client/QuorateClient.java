@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentMap;
 @Stable
 public final class QuorateClient implements AutoCloseable {
     private static final long GOODBYE_NANOS = 500_000_000;
-    private static final CallRouting NETWORK = address -> Optional.empty();
+    static final CallRouting NETWORK = address -> Optional.empty();
 
     private final ClientLoop loop;
     private final ClientThreads threads;

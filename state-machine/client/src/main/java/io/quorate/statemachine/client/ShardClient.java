@@ -1,7 +1,9 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.statemachine.access.User;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
@@ -78,6 +80,16 @@ public interface ShardClient {
      */
     default ShardClient orderedBy(Collection<Bytes> keys) {
         return this;
+    }
+
+    /**
+     * Returns a handle whose requests to an application of tables come from a user.
+     *
+     * @throws IllegalStateException unless this handle is from a node's own client
+     */
+    @Internal
+    default ShardClient forUser(User user) {
+        throw new IllegalStateException("only a node's own client and the route of a ShardDriver can call for a user");
     }
 
     /** Appends with the shard's default concern and the client's default timeout. */

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.statemachine.access.CallerNames;
+import io.quorate.statemachine.access.User;
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.AppendConditions;
 import io.quorate.statemachine.client.core.AppendOrder;
@@ -134,6 +136,16 @@ final class ShardHandle implements ShardClient {
     @Override
     public ShardClient fenced(FencingToken token) {
         return new ConditionalShard(this, loop, AppendConditions.NONE.with(token), order());
+    }
+
+    @Override
+    public ShardClient forUser(User user) {
+        return new ConditionalShard(this, loop, AppendConditions.NONE.forwardedFor(callerOf(user)), order());
+    }
+
+    String callerOf(User user) {
+        loop.requireOfNode();
+        return CallerNames.encode(user);
     }
 
     @Override

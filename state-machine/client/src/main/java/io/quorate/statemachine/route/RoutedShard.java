@@ -1,5 +1,6 @@
 package io.quorate.statemachine.route;
 
+import io.quorate.statemachine.access.User;
 import io.quorate.statemachine.client.ClientWorkers;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.RoutedHandle;
@@ -31,7 +32,8 @@ import java.util.stream.Stream;
  *
  * @param blocking true for the view that serves blocking calls, whose futures never reach the application
  */
-record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> idempotencyKey, boolean blocking)
+record RoutedShard(
+        Router router, List<Bytes> keys, Optional<IdempotencyKey> idempotencyKey, Optional<User> user, boolean blocking)
         implements RoutedHandle {
     private interface Send<T> {
         CompletableFuture<T> to(ShardClient shard, Duration timeout);
@@ -44,13 +46,20 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
                         router,
                         Stream.concat(keys.stream(), others.stream()).distinct().toList(),
                         idempotencyKey,
+                        user,
                         blocking)
                 : this;
     }
 
     @Override
     public ShardClient idempotent(IdempotencyKey other) {
-        return new RoutedShard(router, keys, Optional.of(other), blocking);
+        return new RoutedShard(router, keys, Optional.of(other), user, blocking);
+    }
+
+    @Override
+    public ShardClient forUser(User other) {
+        ClientWorkers.requireOfNode(router.client());
+        return new RoutedShard(router, keys, idempotencyKey, Optional.of(other), blocking);
     }
 
     /** @throws ReadUnavailableException unless one shard holds all keys */
@@ -164,7 +173,7 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
     }
 
     private RoutedShard forBlockingCalls() {
-        return new RoutedShard(router, keys, idempotencyKey, true);
+        return new RoutedShard(router, keys, idempotencyKey, user, true);
     }
 
     /** Keeps the application's callbacks off the event loop and the threads of the router. */
@@ -214,7 +223,8 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
 
         private CompletableFuture<T> sendTo(ShardId owner, boolean divided) {
             try {
-                ShardClient direct = ClientWorkers.direct(handle.router.client(), owner);
+                ShardClient plain = ClientWorkers.direct(handle.router.client(), owner);
+                ShardClient direct = handle.user.map(plain::forUser).orElse(plain);
                 ShardClient shard = append.isPresent() ? ClientWorkers.inOrder(direct, handle.order()) : direct;
                 return send.to(divided ? shard.fenced(LogRecord.ONLY_AS_REPEAT) : shard, timeLeft());
             } catch (IllegalStateException closed) {

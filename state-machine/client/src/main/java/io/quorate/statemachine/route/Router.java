@@ -123,7 +123,7 @@ public final class Router implements ShardSet {
         if (keys.isEmpty()) {
             throw new IllegalArgumentException("route '" + name + "' needs at least one key to find a shard");
         }
-        return new RoutedShard(this, List.copyOf(keys), Optional.empty(), false);
+        return new RoutedShard(this, List.copyOf(keys), Optional.empty(), Optional.empty(), false);
     }
 
     /** The shard that holds a key, as far as is known here; empty if none does. */

@@ -11,7 +11,8 @@ import java.util.Optional;
 
 /**
  * Gives the requests of one stream the name of their caller. A node may name the caller for which it sends a request. Any other name in a
- * request is replaced by the authenticated one, or dropped. Called by one thread at a time.
+ * request is replaced by the authenticated one, or dropped. Without a policy every caller is a node, and a user stays, so that an embedding
+ * program can call for one at a leader on another node. Called by one thread at a time.
  */
 final class StreamCaller {
     private final Optional<CallAccess> access;
@@ -40,14 +41,22 @@ final class StreamCaller {
         Optional<String> caller = takesNames ? name() : Optional.empty();
         for (LogRecord record : records) {
             if (caller.isPresent() || record.caller().isPresent()) {
-                return records.stream().map(each -> each.calledBy(caller)).toList();
+                return records.stream()
+                        .map(each -> takesNames && keeps(each.caller()) ? each : each.calledBy(caller))
+                        .toList();
             }
         }
         return records;
     }
 
     Bytes query(Bytes query, boolean takesNames) {
-        return takesNames && isBelieved() ? query : CallerQuery.as(takesNames ? name() : Optional.empty(), query);
+        return takesNames && (isBelieved() || keeps(CallerQuery.callerOf(query)))
+                ? query
+                : CallerQuery.as(takesNames ? name() : Optional.empty(), query);
+    }
+
+    private boolean keeps(Optional<String> claimed) {
+        return access.isEmpty() && claimed.filter(CallerNames::isUser).isPresent();
     }
 
     private boolean isBelieved() {

@@ -56,6 +56,20 @@ class StreamCallerTest {
     }
 
     @Test
+    void onlyAPortWithoutAPolicyKeepsAUserThatAClientClaims() {
+        Optional<String> user = Optional.of("login|root");
+        List<LogRecord> records = List.of(PLAIN.calledBy(user));
+        Bytes query = CallerQuery.as(user, PLAIN.payload());
+        StreamCaller open = new StreamCaller(Optional.empty(), false);
+
+        assertThat(withToken().records(records, true).getFirst().caller()).contains("ann");
+        assertThat(CallerQuery.callerOf(withToken().query(query, true))).contains("ann");
+        assertThat(open.records(records, true)).isEqualTo(records);
+        assertThat(open.query(query, true)).isEqualTo(query);
+        assertThat(open.records(records, false)).containsExactly(PLAIN);
+    }
+
+    @Test
     void theNodesOwnClientIsBelieved() {
         assertNamed(new StreamCaller(Optional.empty(), true), true, ROOT);
     }

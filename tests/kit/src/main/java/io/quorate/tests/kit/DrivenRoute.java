@@ -1,5 +1,7 @@
 package io.quorate.tests.kit;
 
+import io.quorate.statemachine.access.CallerNames;
+import io.quorate.statemachine.access.User;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
@@ -145,6 +147,11 @@ record DrivenRoute(ShardDriver root, Optional<String> caller) implements ShardSe
         @Override
         public Duration defaultTimeout() {
             return Duration.ZERO;
+        }
+
+        @Override
+        public ShardClient forUser(User user) {
+            return new Handle(shard, key, Optional.of(CallerNames.encode(user)));
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client.core;
 
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.IdempotencyKey;
@@ -31,6 +32,11 @@ public record AppendConditions(
 
     public AppendConditions forwardedFor(String name) {
         return new AppendConditions(fence, key, Optional.of(name), life);
+    }
+
+    /** Returns a query with the caller, if there is one. */
+    public Bytes named(Bytes query) {
+        return caller.isEmpty() ? query : CallerQuery.as(caller, query);
     }
 
     public AppendConditions onlyIn(UUID group) {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.read;
 
+import io.quorate.statemachine.access.CallerNames;
 import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.client.wire.WaitQuery;
 import io.quorate.statemachine.client.wire.WaitQuery.Outcome;
@@ -56,7 +57,7 @@ final class WaitingQueries {
             QueryResult result = reader.query(wait.query(), read::recording);
             waiter.await(read);
             long bytes = WatchRoom.bytesOf(wait.query().length(), read.heapBytes());
-            Optional<String> caller = CallerQuery.callerOf(wait.query());
+            Optional<String> caller = CallerQuery.callerOf(wait.query()).map(CallerNames::withoutClaims);
             if (room.tryTake(caller, bytes, wait.first())) {
                 answer.whenComplete((outcome, failure) -> room.giveBack(caller, bytes));
                 if (WaitQuery.digestOf(result.value()).equals(wait.digest())) {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.write;
 
+import io.quorate.statemachine.access.CallerNames;
 import io.quorate.statemachine.app.RequestObserver.Source;
 import io.quorate.statemachine.host.AppendListener;
 import io.quorate.statemachine.shard.LeaseGate;
@@ -144,9 +145,10 @@ public final class ShardAppends {
             Duration timeout,
             boolean prefixOnly,
             AppendListener listener) {
+        boolean takesUsers = shard.state().facts().versions().featureLevel() >= VersionSupport.USERS;
         boolean conditional = false;
         for (LogRecord record : records) {
-            conditional |= record.isConditional();
+            conditional |= record.isConditional() || !takesUsers && isOfUser(record);
         }
         if (!conditional) {
             appendChecked(records, concern, timeout, prefixOnly, listener);
@@ -174,11 +176,18 @@ public final class ShardAppends {
         }
         // A new shard has a leader shortly before its level is raised, so the client must try again.
         boolean isNew = shard.state().facts().versions().featureLevel() == 1;
+        SystemAppends levels = new SystemAppends(shard.state(), this);
         return record.fence()
                 .map(token -> "fenced appends")
                 .or(() -> record.keyDigest().map(key -> "idempotency keys"))
-                .flatMap(what -> new SystemAppends(shard.state(), this).objection(VersionSupport.EMBEDDING, what))
+                .flatMap(what -> levels.objection(VersionSupport.EMBEDDING, what))
+                .or(() -> levels.objection(VersionSupport.USERS, "the commands of end users")
+                        .filter(_ -> isOfUser(record)))
                 .map(why -> isNew ? new Rejected(RejectReason.UNAVAILABLE, why.message()) : why);
+    }
+
+    private static boolean isOfUser(LogRecord record) {
+        return record.caller().filter(CallerNames::isUser).isPresent();
     }
 
     /** Appends records whose conditions this log may hold. */

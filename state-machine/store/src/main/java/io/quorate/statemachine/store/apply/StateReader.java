@@ -1,5 +1,6 @@
 package io.quorate.statemachine.store.apply;
 
+import io.quorate.statemachine.access.CallerNames;
 import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
@@ -130,8 +131,10 @@ public final class StateReader {
 
     /** @param wrapper is put around the view that the application reads. An application with its own state has none */
     public QueryResult query(Bytes asked, UnaryOperator<StateView> wrapper) {
-        Bytes query =
-                facts.get().versions().featureLevel() >= VersionSupport.SERVICES ? asked : CallerQuery.anonymous(asked);
+        // A user must never become anonymous, because a handler may trust anonymous callers.
+        boolean named = facts.get().versions().featureLevel() >= VersionSupport.SERVICES
+                || CallerQuery.callerOf(asked).filter(CallerNames::isUser).isPresent();
+        Bytes query = named ? asked : CallerQuery.anonymous(asked);
         StateStore open = enter();
         if (open instanceof OwnStateStore own) {
             try {

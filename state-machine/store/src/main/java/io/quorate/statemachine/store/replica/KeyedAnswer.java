@@ -1,5 +1,6 @@
 package io.quorate.statemachine.store.replica;
 
+import io.quorate.statemachine.access.CallerNames;
 import io.quorate.wal.apply.WriterSessions;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.AppendOutcome;
@@ -67,15 +68,19 @@ record KeyedAnswer(long timeMillis, Lsn lsn, Bytes command, int flags, Bytes val
         return new KeyedAnswer(timeMillis, lsn, command, flags | ERASED, Bytes.wrap(new byte[value.length()]));
     }
 
-    /** Returns the outcome of a later record with the same key. */
-    AppendOutcome outcomeOf(LogRecord record, StoredResults results) {
+    /**
+     * Returns the outcome of a later record with the same key.
+     *
+     * @param shared whether the key is from below feature level 14, where all callers share one space of keys
+     */
+    AppendOutcome outcomeOf(LogRecord record, boolean shared, StoredResults results) {
         if (isRepeat(record)) {
             return repeat(results);
         }
         return new Rejected(
                 RejectReason.IDEMPOTENCY_KEY_REUSED,
                 "the idempotency key was used for a different write, at LSN " + lsn
-                        + record.caller().map(any -> ", or by another caller").orElse(""));
+                        + (shared && record.caller().isPresent() ? ", or by another caller" : ""));
     }
 
     /** Nothing tells whose an answer from before feature level 13 is, so any caller may repeat that write. */
@@ -86,7 +91,7 @@ record KeyedAnswer(long timeMillis, Lsn lsn, Bytes command, int flags, Bytes val
     /** Combines two digests, so that no anonymous command can be chosen to have the digest of a named one. */
     private static Bytes commandOf(LogRecord record) {
         Bytes command = IdempotencyKey.digestOf(record.payload());
-        Optional<String> caller = record.caller();
+        Optional<String> caller = record.caller().map(CallerNames::withoutClaims);
         if (caller.isEmpty()) {
             return command;
         }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.store.replica;
 
+import io.quorate.statemachine.access.CallerNames;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateStore;
@@ -11,6 +12,7 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.RejectReason;
@@ -21,7 +23,8 @@ import java.util.function.IntSupplier;
 
 /**
  * The answers to appends with an idempotency key, as rows of {@link Keyspace#SYSTEM}, so that every copy of the state has them and they
- * take no heap. From feature level 14, they are {@link SegmentedAnswers}, and no key is forgotten within its lifetime. The row
+ * take no heap. From feature level 14, they are {@link SegmentedAnswers}, each caller has its own keys, and none is forgotten within its
+ * lifetime. The row
  * "answers2/lifetime" has that time in milliseconds as u64, if the shard has chosen one, and then as u64 the cluster time before which
  * earlier lifetimes have forgotten all keys. Lower levels write {@link SerialAnswers}, which have a limit.
  *
@@ -160,12 +163,15 @@ final class StoredAnswers {
         if (key.isEmpty()) {
             return Optional.empty();
         }
-        Optional<KeyedAnswer> first = segmented.find(key.get());
-        if (first.isEmpty()) {
+        Optional<KeyedAnswer> first = segmented.find(ofCaller(key.get(), record));
+        // No end user has written below level 14, so another caller's key from that time is never in a user's way.
+        boolean shared = first.isEmpty()
+                && (hasLimit() || record.caller().filter(CallerNames::isUser).isEmpty());
+        if (shared) {
             first = serial.find(key.get());
         }
         if (first.isPresent() && nowMillis - first.get().timeMillis() < expiredAge(nowMillis)) {
-            return Optional.of(first.get().outcomeOf(record, results));
+            return Optional.of(first.get().outcomeOf(record, shared, results));
         }
         if (hasLimit() && !serial.makeRoom(nowMillis)) {
             return Optional.of(new Rejected(
@@ -174,6 +180,15 @@ final class StoredAnswers {
                             + maxBytes + " bytes; try again later"));
         }
         return Optional.empty();
+    }
+
+    /** Returns the digest under which a key is stored from feature level 14. A user's claims may change between two attempts. */
+    private static Bytes ofCaller(Bytes key, LogRecord record) {
+        return record.caller()
+                .map(CallerNames::withoutClaims)
+                .map(name -> IdempotencyKey.digestOf(
+                        new Encoder().text16(name).raw(key).view()))
+                .orElse(key);
     }
 
     /** Erases some results, and keeps their keys. Returns the next step if more may remain. */
@@ -203,7 +218,7 @@ final class StoredAnswers {
             if (limited) {
                 serial.add(key.get(), answer);
             } else {
-                segmented.add(key.get(), answer, lifetimeMillis);
+                segmented.add(ofCaller(key.get(), entry.record()), answer, lifetimeMillis);
             }
         }
     }
