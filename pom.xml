@@ -75,7 +75,7 @@
     <metrics.version>4.2.40</metrics.version>
     <micrometer.version>1.18.1</micrometer.version>
     <simpleclient.version>0.16.0</simpleclient.version>
-    <jetty.version>12.1.17</jetty.version>
+    <jetty.version>12.1.16</jetty.version>
     <nimbus.version>11.0</nimbus.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <conscrypt.version>2.10.0</conscrypt.version>
