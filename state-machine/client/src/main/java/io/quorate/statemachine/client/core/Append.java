@@ -294,8 +294,12 @@ public class Append {
                             .orElse(""));
         }
         return lastRejection
-                .map(r -> new Rejected(r.reason(), why + "; the last answer was: " + r.message()))
+                .map(r -> new Rejected(r.reason(), withLastAnswer(why, r.message())))
                 .orElseGet(() -> new Rejected(reason, why));
+    }
+
+    static String withLastAnswer(String why, String answer) {
+        return why.equals(answer) ? why : why + "; the last answer was: " + answer;
     }
 
     @Override

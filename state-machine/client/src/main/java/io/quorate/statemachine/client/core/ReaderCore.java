@@ -63,7 +63,7 @@ final class ReaderCore {
         end(
                 query,
                 query.lastRefusal()
-                        .map(r -> new ReadAnswer.Refused(r.reason(), why + "; the last answer was: " + r.message()))
+                        .map(r -> new ReadAnswer.Refused(r.reason(), Append.withLastAnswer(why, r.message())))
                         .orElseGet(() -> new ReadAnswer.Refused(reason, why)));
     }
 

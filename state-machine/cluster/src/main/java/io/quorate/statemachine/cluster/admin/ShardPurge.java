@@ -79,7 +79,7 @@ public final class ShardPurge {
                 .filter(node -> !checkpoints.containsKey(node))
                 .forEach(node -> failures.putIfAbsent(node, "it has joined during the purge; try again"));
         members.forEach(member -> inState.forEach(
-                copy -> failures.merge(nodeOf(member), copy, (first, second) -> first + ". Also, " + second)));
+                copy -> failures.merge(nodeOf(member), copy, (first, second) -> first + "; also, " + second)));
         return results(slots);
     }
 
