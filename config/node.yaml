@@ -32,6 +32,9 @@ http: 127.0.0.1:7101
 # Further names that HTTP accepts in the Host header, such as that of a load balancer.
 # httpHosts: [db.example.org]
 
+# Other origins whose pages may call commands, queries, watches and keys. A port may be *.
+# httpOrigins: [https://shop.example.com, 'http://localhost:*']
+
 # A port for only /health, /ready and /serving. It uses the tls section, but never asks for a client certificate.
 # probes: 127.0.0.1:7201
 

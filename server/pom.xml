@@ -21,6 +21,9 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-failover</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-tables</artifactId></dependency>
     <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId></dependency>
+    <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-alpn-server</artifactId></dependency>
+    <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-alpn-java-server</artifactId></dependency>
+    <dependency><groupId>org.eclipse.jetty.http2</groupId><artifactId>jetty-http2-server</artifactId></dependency>
     <!-- The JDK verifies every algorithm that a node accepts, so Tink is not needed. -->
     <dependency>
       <groupId>com.nimbusds</groupId>

@@ -56,7 +56,7 @@ backups:
   # A claim that all pods can write. It is mounted at /var/backups/quorate.
   claim: ""
 
-# Further keys of node.yaml, such as preset or log.
+# Further keys of node.yaml, such as preset, log or httpOrigins.
 settings: {}
 
 serviceAccount:

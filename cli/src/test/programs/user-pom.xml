@@ -57,6 +57,9 @@
         <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-http</artifactId><version>12.0.21</version></dependency>
         <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-io</artifactId><version>12.0.21</version></dependency>
         <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-util</artifactId><version>12.0.21</version></dependency>
+        <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-alpn-server</artifactId><version>12.0.21</version></dependency>
+        <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-alpn-java-server</artifactId><version>12.0.21</version></dependency>
+        <dependency><groupId>org.eclipse.jetty.http2</groupId><artifactId>jetty-http2-server</artifactId><version>12.0.21</version></dependency>
       </dependencies>
       </dependencyManagement>
     </profile>

@@ -202,7 +202,7 @@ public final class QuorateServer implements AutoCloseable {
         routes.addAll(api.routes());
         AccessControl whileStarting = new AccessControl(name, settings.node.access());
         Supplier<AccessControl> access = () -> node.map(QuorateNode::access).orElse(whileStarting);
-        HttpSettings port = new HttpSettings(settings.httpHosts, heap, settings.development);
+        HttpSettings port = new HttpSettings(settings.httpHosts, settings.allowedOrigins(), heap, settings.development);
         return PortBinding.start(
                 "http",
                 "serve HTTP",

@@ -3,6 +3,7 @@ package io.quorate.server;
 import io.quorate.failover.backup.BackupSettings;
 import io.quorate.failover.detector.HealthSettings;
 import io.quorate.server.http.HostNames;
+import io.quorate.server.http.ListedOrigins;
 import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.statemachine.client.net.library.Library;
@@ -13,6 +14,7 @@ import io.quorate.wal.engine.ContextLoader;
 import io.quorate.wal.membership.MembershipPreset;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,6 +35,7 @@ public final class ServerBuilder {
     final NodeBuilder node;
     Optional<ListenAddress> http = Optional.empty();
     Set<String> httpHosts = Set.of();
+    private Set<String> httpOrigins = Set.of();
     Optional<ListenAddress> probes = Optional.empty();
     Optional<Supplier<HealthSettings>> failover = Optional.empty();
     BackupSettings backups = BackupSettings.NONE;
@@ -65,7 +68,30 @@ public final class ServerBuilder {
         return this;
     }
 
-    /** Lets each caller of the HTTP API act as any user, unless the node has an access policy. Only {@code quorate dev} calls this. */
+    /**
+     * Lets the pages of other origins call the data of shards and routes, such as commands, queries and watches. They count only by their
+     * bearer tokens, and never reach the administration.
+     *
+     * @param origins such as {@code https://shop.example.com}, or {@code http://localhost:*} for any port
+     * @throws IllegalArgumentException if one is not an origin in the form that a browser sends
+     */
+    public ServerBuilder httpOrigins(List<String> origins) {
+        this.httpOrigins = origins.stream().map(ListedOrigins::check).collect(Collectors.toUnmodifiableSet());
+        return this;
+    }
+
+    Set<String> allowedOrigins() {
+        Set<String> all = new HashSet<>(httpOrigins);
+        if (development) {
+            all.addAll(ListedOrigins.LOCALHOST);
+        }
+        return all;
+    }
+
+    /**
+     * Lets pages on localhost call the HTTP API, and lets each caller act as any user unless the node has an access policy. Only {@code quorate
+     * dev} calls this.
+     */
     @Internal
     public ServerBuilder forDevelopment() {
         this.development = true;

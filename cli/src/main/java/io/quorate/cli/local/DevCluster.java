@@ -4,6 +4,7 @@ import io.quorate.cli.node.StoreSettings;
 import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.TrialJvm;
+import io.quorate.server.http.ListedOrigins;
 import io.quorate.server.ui.TopologyPage;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
@@ -26,6 +27,7 @@ public final class DevCluster {
     private static final int NODES = DevPorts.NODES;
     private static final ShardId SHARD = new ShardId("orders");
     private static final List<String> JVM_ARGS = TrialJvm.options(System.getenv());
+    private static final String ORIGINS = "httpOrigins: ['" + String.join("', '", ListedOrigins.LOCALHOST) + "']\n";
     private static final Duration START = Duration.ofSeconds(60);
 
     /** Long enough to watch the failover on the page. */
@@ -61,7 +63,7 @@ public final class DevCluster {
         List<Node> started = new ArrayList<>();
         for (int node = 1; node <= NODES; node++) {
             String http = "127.0.0.1:" + ports.http().get(node - 1);
-            ChildProcess process = nodes.launch(node, "http: " + http + "\n");
+            ChildProcess process = nodes.launch(node, "http: " + http + "\n" + ORIGINS);
             started.add(new Node(process.name(), process.pid(), nodes.address(node), "http://" + http));
         }
         for (ChildProcess process : processes.processes()) {

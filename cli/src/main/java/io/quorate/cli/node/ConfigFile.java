@@ -10,6 +10,7 @@ import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigSection;
 import io.quorate.cli.yaml.YamlFile;
 import io.quorate.server.http.HostNames;
+import io.quorate.server.http.ListedOrigins;
 import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.server.support.LogLevel;
@@ -104,6 +105,7 @@ public final class ConfigFile {
                                 ? DaemonConfig.requireOther(address.apply(text), listen.get())
                                 : address.apply(text)));
         List<String> httpHosts = root.list("httpHosts", HostNames::check);
+        List<String> httpOrigins = root.list("httpOrigins", ListedOrigins::check);
         Optional<ListenAddress> probes = root.optional("probes", orUrl(root, address));
         Preset preset = root.optional("preset", Preset::parse).orElse(Preset.LAN);
         List<Path> applications = root.list("applications", this::path);
@@ -149,6 +151,7 @@ public final class ConfigFile {
                 applications,
                 http,
                 httpHosts,
+                httpOrigins,
                 probes,
                 preset,
                 tls,

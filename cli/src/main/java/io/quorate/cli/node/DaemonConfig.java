@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param applications jars, or directories of jars, with the user's applications
  * @param http where it serves metrics and health, if it does
  * @param httpHosts further names that HTTP accepts in the {@code Host} header
+ * @param httpOrigins other origins whose pages may call the HTTP API
  * @param probes where it serves health checks to callers without a certificate, if it does
  * @param preset timings and sizes
  * @param tls for every port; without it all of them are on the loopback interface
@@ -61,6 +62,7 @@ public record DaemonConfig(
         List<Path> applications,
         Optional<ListenAddress> http,
         List<String> httpHosts,
+        List<String> httpOrigins,
         Optional<ListenAddress> probes,
         Preset preset,
         Optional<TlsFiles> tls,

@@ -132,7 +132,7 @@ public final class NodeDaemon implements AutoCloseable {
                 .drainTimeout(config.drain())
                 .metrics(config.metrics());
         config.http().ifPresent(address -> server.http(address.toString()));
-        server.httpHosts(config.httpHosts());
+        server.httpHosts(config.httpHosts()).httpOrigins(config.httpOrigins());
         config.probes().ifPresent(address -> server.probes(address.toString()));
         return server;
     }

@@ -43,6 +43,7 @@ public final class SettingsInForce {
         put("advertise", config.advertise());
         put("http", config.http());
         put("httpHosts", config.httpHosts());
+        put("httpOrigins", config.httpOrigins());
         put("probes", config.probes());
         put("seeds", config.seeds());
         put("dataDirectory", config.dataDirectory());

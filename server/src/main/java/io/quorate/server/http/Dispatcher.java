@@ -5,6 +5,7 @@ import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.resource.HeapShares;
+import java.io.EOFException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -48,6 +50,7 @@ final class Dispatcher {
     private final AcceptedRequests accepted;
     private final AnswerBudget answers;
     private final StreamPlaces streams;
+    private final Http2Budget http2;
     private final Map<Lane, LaneLimiter> limiters = new EnumMap<>(Lane.class);
     private final Map<Lane, LaneQueues> queues = new EnumMap<>(Lane.class);
 
@@ -59,6 +62,10 @@ final class Dispatcher {
         /** Run when the action and the response have both ended, even if the client left earlier. */
         final List<Runnable> releases = new ArrayList<>();
 
+        /** Completes if the stream of an HTTP/2 request is reset, or loses its connection. */
+        final CompletableFuture<Void> aborted = new CompletableFuture<>();
+
+        Optional<HttpProblem> overload = Optional.empty();
         Optional<HttpRoute> route = Optional.empty();
         Optional<HttpCall> call = Optional.empty();
 
@@ -90,6 +97,7 @@ final class Dispatcher {
         this.accepted = accepted;
         this.answers = new AnswerBudget(heap);
         this.streams = new StreamPlaces(heap);
+        this.http2 = new Http2Budget(heap);
         for (Lane lane : Lane.values()) {
             if (lane.maxRunning > 0) {
                 limiters.put(lane, new LaneLimiter(lane, System::nanoTime));
@@ -104,6 +112,16 @@ final class Dispatcher {
         // The idle timeout is for clients that stall. A handler that waits for the cluster has its own.
         request.addIdleTimeoutListener(timeout -> false);
         Exchange exchange = new Exchange(request, response);
+        if (HttpVersions.isHttp2(request)) {
+            Optional<Http2Budget.Claim> claim = http2.claim(request);
+            if (claim.isEmpty()) {
+                callback.failed(new Request.Handler.AbortException("too many refusals are unread"));
+                return;
+            }
+            exchange.releases.add(claim.get().release());
+            exchange.overload = claim.get().refusal();
+            request.addFailureListener(_ -> exchange.aborted.complete(null));
+        }
         metrics.opened();
         CompletableFuture.completedFuture(exchange)
                 .thenCompose(this::route)
@@ -157,7 +175,11 @@ final class Dispatcher {
 
     private CompletableFuture<HttpReply> route(Exchange exchange) {
         Request request = exchange.request;
-        if (request.getHttpURI().getFragment() != null) {
+        if (exchange.overload.isPresent()) {
+            throw exchange.overload.get();
+        } else if (isPreflight(request)) {
+            return CompletableFuture.completedFuture(guard.preflight(request));
+        } else if (request.getHttpURI().getFragment() != null) {
             throw new HttpProblem(
                     400, "MALFORMED", "the URL has a fragment; in a key, send '#' as %23 or use encoding=base64url");
         }
@@ -168,8 +190,10 @@ final class Dispatcher {
                     route.method().equals(method) ? route.match(path) : Optional.empty();
             if (variables.isPresent()) {
                 exchange.route = Optional.of(route);
-                return HttpCall.senderOf(request, callers).thenCompose(sender -> {
+                boolean crossOrigin = guard.isFromListedOrigin(request);
+                return HttpCall.senderOf(request, crossOrigin, callers).thenCompose(sender -> {
                     exchange.call = Optional.of(new HttpCall(request, route, variables.get(), sender, guard, answers));
+                    guard.check(exchange.call.get(), crossOrigin);
                     return serve(exchange, exchange.call.get());
                 });
             }
@@ -191,9 +215,14 @@ final class Dispatcher {
         return CompletableFuture.completedFuture(problem(exchange, problem).with("Allow", methods));
     }
 
+    private static boolean isPreflight(Request request) {
+        return request.getMethod().equals("OPTIONS")
+                && request.getHeaders().contains(HttpHeader.ORIGIN)
+                && request.getHeaders().contains(HttpHeader.ACCESS_CONTROL_REQUEST_METHOD);
+    }
+
     private CompletableFuture<HttpReply> serve(Exchange exchange, HttpCall call) {
         Lane lane = call.route().lane();
-        guard.check(call);
         refuseIgnoredKey(call);
         if (lane == Lane.KEYS || lane == Lane.ADMIN) {
             accepted.enter();
@@ -323,8 +352,14 @@ final class Dispatcher {
         });
     }
 
-    /** Answers the errors that Jetty finds itself, such as a malformed request. Jetty closes the connection after them. */
+    /** Answers the errors that Jetty finds itself, such as a malformed request. Jetty closes a connection of HTTP/1.1 after them. */
     boolean handleError(Request request, Response response, Callback callback) {
+        boolean shared = HttpVersions.isHttp2(request);
+        if (shared && request.getAttribute(ErrorHandler.ERROR_EXCEPTION) instanceof EOFException reset) {
+            // A client that cancels a request gets no answer, and the metrics must not show a failure of the node.
+            callback.failed(reset);
+            return true;
+        }
         int status = response.getStatus();
         String detail =
                 Objects.toString(request.getAttribute(ErrorHandler.ERROR_MESSAGE), HttpStatus.getMessage(status));
@@ -340,7 +375,7 @@ final class Dispatcher {
                         status, "MALFORMED", detail + "; if a key is the cause, send it with encoding=base64url");
         };
         Exchange exchange = new Exchange(request, response);
-        send(exchange, problem(exchange, problem), true).whenComplete((sent, failure) -> complete(callback, failure));
+        send(exchange, problem(exchange, problem), !shared).whenComplete((sent, failure) -> complete(callback, failure));
         return true;
     }
 
@@ -364,6 +399,7 @@ final class Dispatcher {
             log.error("the stream of {} failed", request.getHttpURI().getPath(), e);
             stream.close();
         }
+        exchange.aborted.thenRun(stream::close);
         return stream.ended();
     }
 

@@ -26,11 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.Attributes;
-import org.eclipse.jetty.util.thread.Scheduler;
 
 /** A request that has matched a route. Its methods throw {@link HttpProblem} for bad input. Used by one thread at a time. */
 public final class HttpCall {
@@ -74,12 +72,17 @@ public final class HttpCall {
         this.caller = identity.caller();
     }
 
-    /** Identifies the sender of a request by its certificate and its token. */
-    static CompletableFuture<Supplier<Identity>> senderOf(Request request, HttpCallers callers) {
+    /**
+     * Identifies the sender of a request by its certificate and its token.
+     *
+     * @param crossOrigin whether a page of another origin has sent it, to which the browser's certificate lends nothing
+     */
+    static CompletableFuture<Supplier<Identity>> senderOf(Request request, boolean crossOrigin, HttpCallers callers) {
         Optional<X509Certificate> certificate = Optional.ofNullable(request.getConnectionMetaData()
                         .getConnection()
                         .getEndPoint()
                         .getSslSessionData())
+                .filter(_ -> !crossOrigin)
                 .map(EndPoint.SslSessionData::peerCertificates)
                 .flatMap(chain -> Arrays.stream(chain).findFirst());
         return callers.identify(certificate, header(request, "Authorization"));
@@ -91,6 +94,11 @@ public final class HttpCall {
 
     HttpRoute route() {
         return route;
+    }
+
+    /** Returns the host and port that the client has asked for. */
+    String host() {
+        return HttpVersions.hostOf(request);
     }
 
     /** Returns what the requests of one connection share. */
@@ -252,7 +260,7 @@ public final class HttpCall {
 
     /** Returns the declared length of the body, or the limit if the length is greater or unknown. */
     int bodyBytes(int limit) {
-        return request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING)
+        return HttpVersions.hasUndeclaredBody(request)
                 ? limit
                 : (int) Math.max(0, Math.min(limit, request.getLength()));
     }
@@ -261,15 +269,15 @@ public final class HttpCall {
         return BodyReader.read(request, route.lane().maxBodyBytes).thenAccept(read -> body = read);
     }
 
-    /** Reads the start of the body, and disconnects a client that takes longer than the timeout. */
+    /** Reads the start of the body, and aborts the request if that takes longer than the timeout. */
     byte[] read(int maxBytes, Duration timeout) throws IOException {
-        EndPoint connection = request.getConnectionMetaData().getConnection().getEndPoint();
-        Scheduler.Task deadline = request.getComponents().getScheduler().schedule(connection::close, timeout);
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        HttpVersions.abortUnless(ended, timeout, request);
         InputStream in = Request.asInputStream(request);
         try {
             return in.readNBytes(maxBytes);
         } finally {
-            deadline.cancel();
+            ended.complete(null);
         }
     }
 

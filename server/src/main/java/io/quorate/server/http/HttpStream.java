@@ -21,7 +21,7 @@ public final class HttpStream {
     }
 
     /**
-     * Sends bytes; the first write also sends the headers. Only a write notices that the client has gone.
+     * Sends bytes; the first write also sends the headers. With HTTP/1.1, only a write notices that the client has gone.
      *
      * @return completes when the socket has taken the bytes, and fails if the stream has ended
      * @throws IllegalStateException if the previous write has not completed

@@ -1,6 +1,7 @@
 package io.quorate.server.http;
 
 import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.http2.server.AbstractHTTP2ServerConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.ServerConnector;
 
@@ -11,6 +12,18 @@ final class JettyVersions {
     /** Allows any path. It also allows a fragment, which only Jetty 12.1 can refuse, so {@link Dispatcher} does that. */
     static UriCompliance anyPath() {
         return UriCompliance.UNSAFE.without("KEYS", UriCompliance.Violation.USER_INFO);
+    }
+
+    /** Limits the resets, pings and empty frames that a connection may send in a second. The type of the setter's parameter has moved. */
+    @SuppressWarnings({"deprecation", "removal"})
+    static void limitResets(AbstractHTTP2ServerConnectionFactory http2, int perSecond) {
+        Object limit = new org.eclipse.jetty.http2.WindowRateControl.Factory(perSecond);
+        try {
+            Class<?> type = AbstractHTTP2ServerConnectionFactory.class.getMethod("getRateControlFactory").getReturnType();
+            AbstractHTTP2ServerConnectionFactory.class.getMethod("setRateControlFactory", type).invoke(http2, limit);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this version of Jetty has no limit for the resets of HTTP/2", e);
+        }
     }
 
     /** Limits the open connections, and shortens their idle timeout while the limit is reached. */

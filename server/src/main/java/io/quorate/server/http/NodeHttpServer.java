@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
 import org.eclipse.jetty.server.AbstractConnectionFactory;
+import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -98,7 +100,7 @@ public final class NodeHttpServer implements AutoCloseable {
             MetricRegistry metrics,
             HttpSettings settings)
             throws IOException {
-        RequestGuard guard = new RequestGuard(address, tls, access, settings.furtherHosts());
+        RequestGuard guard = new RequestGuard(address, tls, access, settings);
         return start(address, tls, guard, routes, metrics, settings);
     }
 
@@ -125,13 +127,13 @@ public final class NodeHttpServer implements AutoCloseable {
                 System::nanoTime);
         Dispatcher dispatcher =
                 new Dispatcher(routes, guard, callers, new HttpMetrics(metrics), accepted, settings.heap());
-        server.setHandler(new Handler.Abstract.NonBlocking() {
+        server.setHandler(guard.origins().around(new Handler.Abstract.NonBlocking() {
             @Override
             public boolean handle(Request request, Response response, Callback callback) {
                 SelectorConnector.handle(request, () -> dispatcher.handle(request, response, callback));
                 return true;
             }
-        });
+        }));
         server.setErrorHandler(dispatcher::handleError);
         try {
             server.start();
@@ -216,11 +218,7 @@ public final class NodeHttpServer implements AutoCloseable {
         // Probes and scrapers use addresses that the certificate need not name. RequestGuard checks the host for the
         // other routes.
         tls.ifPresent(secured -> http.addCustomizer(new SecureRequestCustomizer(false)));
-        ServerConnector connector = new SelectorConnector(
-                server,
-                connectionThreads(),
-                SELECTORS,
-                AbstractConnectionFactory.getFactories(tls.orElse(null), new HttpConnectionFactory(http)));
+        ServerConnector connector = new SelectorConnector(server, connectionThreads(), SELECTORS, protocols(http, tls));
         connector.setHost(address.getAddress().getHostAddress());
         connector.setPort(address.getPort());
         connector.setIdleTimeout(KEEP_ALIVE_MILLIS);
@@ -228,6 +226,18 @@ public final class NodeHttpServer implements AutoCloseable {
         server.addConnector(connector);
         JettyVersions.limitConnections(connector, MAX_CONNECTIONS, KEEP_ALIVE_AT_LIMIT_MILLIS);
         return connector;
+    }
+
+    /** A client gets HTTP/1.1 unless it asks for HTTP/2. */
+    private static ConnectionFactory[] protocols(HttpConfiguration http, Optional<SslContextFactory.Server> tls) {
+        HttpConnectionFactory http1 = new HttpConnectionFactory(http);
+        Http2Protocol http2 = new Http2Protocol(http, tls.isPresent());
+        if (tls.isEmpty()) {
+            return new ConnectionFactory[] {http1, http2};
+        }
+        ALPNServerConnectionFactory choice = new ALPNServerConnectionFactory(http2.getProtocol(), "http/1.1");
+        choice.setDefaultProtocol("http/1.1");
+        return AbstractConnectionFactory.getFactories(tls.get(), choice, http2, http1);
     }
 
     /** With an access policy the certificate is optional, because the holder of a token has none. */

@@ -16,10 +16,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.Request;
 
 /**
  * Decides who may call a route, and audits refusals. A browser reaches loopback ports and presents client certificates for any page
- * that it shows, so the checks of origin and host apply to every caller, and to reads as well. Thread-safe.
+ * that it shows, so the checks of origin and host apply to every caller, and to reads as well. A page of a {@linkplain
+ * ListedOrigins listed origin} gets nothing from that certificate, and reaches only the data of shards. Thread-safe.
  */
 final class RequestGuard {
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.[0-9]{1,3}){3}|::1|(0:){7}1");
@@ -27,22 +30,22 @@ final class RequestGuard {
     private static final String CHANGES_OFF =
             "HTTP listens beyond the loopback interface, so it makes no changes until the node has an access policy";
 
-    private static final String ACCEPTED_HOST = AcceptedHost.class.getName();
-
-    private record AcceptedHost(String header, boolean proxied) {}
+    private static final String FOREIGN_ORIGIN = "FOREIGN_ORIGIN";
+    private static final String ACCEPTED_HOST = RequestGuard.class.getName() + ".acceptedHost";
 
     private final InetSocketAddress listen;
     private final Optional<TlsMaterial> tls;
     private final Supplier<AccessControl> access;
     private final Set<String> furtherHosts;
+    private final ListedOrigins origins;
 
-    /** @param furtherHosts the names of proxies, in lower case */
     RequestGuard(
             InetSocketAddress listen,
             Optional<TlsMaterial> tls,
             Supplier<AccessControl> access,
-            Set<String> furtherHosts) {
-        this.furtherHosts = Set.copyOf(furtherHosts);
+            HttpSettings settings) {
+        this.furtherHosts = settings.furtherHosts();
+        this.origins = new ListedOrigins(settings.origins());
         this.listen = listen;
         this.tls = tls;
         this.access = access;
@@ -52,10 +55,39 @@ final class RequestGuard {
         return access.get();
     }
 
-    /** @throws HttpProblem if the call is refused */
-    void check(HttpCall call) {
+    ListedOrigins origins() {
+        return origins;
+    }
+
+    /** Returns whether a request comes from a listed origin that is not the port's own. */
+    boolean isFromListedOrigin(Request request) {
+        String origin = origins.isEmpty() ? null : request.getHeaders().get(HttpHeader.ORIGIN);
+        return origin != null && origins.contains(origin) && !isOwnOrigin(origin, HttpVersions.hostOf(request));
+    }
+
+    /** Answers a browser that asks whether a page may send a request. The page learns more from that request's own refusal. */
+    HttpReply preflight(Request request) {
+        String origin = request.getHeaders().get(HttpHeader.ORIGIN);
+        if (!origins.contains(origin)) {
+            throw new HttpProblem(403, FOREIGN_ORIGIN, unlisted(origin, HttpVersions.hostOf(request)));
+        }
+        return HttpReply.empty(204);
+    }
+
+    /**
+     * @param crossOrigin the result of {@link #isFromListedOrigin}
+     * @throws HttpProblem if the call is refused
+     */
+    void check(HttpCall call, boolean crossOrigin) {
+        if (crossOrigin) {
+            checkListedOrigin(call);
+        }
         if (call.route().lane().reachesCluster()) {
-            checkHostAndOrigin(call);
+            String host = call.host().toLowerCase(Locale.ROOT);
+            checkHost(call, host);
+            if (!crossOrigin) {
+                checkOwnOrigin(call, host);
+            }
             checkExposure(call);
         }
         call.route().role().filter(role -> !admitsForNow(call, role)).ifPresent(role -> require(call, role));
@@ -174,31 +206,59 @@ final class RequestGuard {
         }
     }
 
-    private void checkHostAndOrigin(HttpCall call) {
-        String host = call.header("Host").orElse("").toLowerCase(Locale.ROOT);
-        boolean proxied = acceptHost(call, host).proxied();
-        String own = (tls.isPresent() ? "https://" : "http://") + host;
-        String origin = call.header("Origin").orElse(own);
-        // A proxy may add TLS in front of a loopback port.
-        if (!origin.equalsIgnoreCase(own) && !(proxied && origin.equalsIgnoreCase("https://" + host))) {
-            throw refusal(call, "FOREIGN_ORIGIN", "a page from '" + origin + "' may not use the API at " + own);
+    private void checkListedOrigin(HttpCall call) {
+        if (!RouteScope.isRoutable(call.route()) || shardInPath(call).equals(ShardId.METADATA)) {
+            throw refusal(
+                    call,
+                    FOREIGN_ORIGIN,
+                    "a page from another origin may use only the data of applications, such as commands, queries and watches");
+        }
+        if (!access().isEnforced() && tls.filter(TlsMaterial::mutual).isPresent()) {
+            throw refusal(
+                    call,
+                    "ACCESS_NOT_CONFIGURED",
+                    "a page from another origin cannot use a certificate, so the node needs an access policy with tokens");
+        }
+    }
+
+    private void checkOwnOrigin(HttpCall call, String host) {
+        Optional<String> origin = call.header("Origin");
+        if (origin.isPresent() && !isOwnOrigin(origin.get(), host)) {
+            throw refusal(call, FOREIGN_ORIGIN, unlisted(origin.get(), host));
         }
         // Browsers send no Origin when they load an image or a script.
         String site = call.header("Sec-Fetch-Site").orElse("none");
         if (!site.equals("none") && !site.equals("same-origin")) {
-            throw refusal(call, "FOREIGN_ORIGIN", "a page from another origin may not use the API at " + own);
+            throw refusal(call, FOREIGN_ORIGIN, "a page from another origin may not use the API at " + originOf(host));
         }
     }
 
+    /** A proxy may add TLS in front of a loopback port. */
+    private boolean isOwnOrigin(String origin, String host) {
+        return origin.equalsIgnoreCase(originOf(host))
+                || origin.equalsIgnoreCase("https://" + host) && furtherHosts.contains(nameIn(host));
+    }
+
+    private String originOf(String host) {
+        return (tls.isPresent() ? "https://" : "http://") + host;
+    }
+
+    private static String nameIn(String host) {
+        return PORT_AND_BRACKETS.matcher(host.toLowerCase(Locale.ROOT)).replaceAll("");
+    }
+
+    private String unlisted(String origin, String host) {
+        return "a page from '" + origin + "' may not use the API at " + originOf(host)
+                + ", because 'httpOrigins' does not list it";
+    }
+
     /** A connection keeps its last result, because a name of the certificate takes a read of its files. */
-    private AcceptedHost acceptHost(HttpCall call, String host) {
-        if (call.connection().getAttribute(ACCEPTED_HOST) instanceof AcceptedHost known
-                && known.header().equals(host)) {
-            return known;
+    private void checkHost(HttpCall call, String host) {
+        if (host.equals(call.connection().getAttribute(ACCEPTED_HOST))) {
+            return;
         }
-        String name = PORT_AND_BRACKETS.matcher(host).replaceAll("");
-        AcceptedHost accepted = new AcceptedHost(host, furtherHosts.contains(name));
-        if (!accepted.proxied() && !isOwnName(name)) {
+        String name = nameIn(host);
+        if (!furtherHosts.contains(name) && !isOwnName(name)) {
             throw refusal(
                     call,
                     "FOREIGN_HOST",
@@ -206,8 +266,7 @@ final class RequestGuard {
                             + (tls.isPresent() ? "a name in its certificate" : "localhost or a loopback address")
                             + ", or list it under 'httpHosts'");
         }
-        call.connection().setAttribute(ACCEPTED_HOST, accepted);
-        return accepted;
+        call.connection().setAttribute(ACCEPTED_HOST, host);
     }
 
     /** Looks up no name, because in DNS rebinding a foreign name resolves to this node. */

@@ -6,13 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.PreEncodedHttpField;
-import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.thread.Scheduler;
 
-/** Writes one response without blocking, and disconnects a client that does not take a write in time. */
+/** Writes one response without blocking, and aborts it if the client does not take a write in time. */
 final class ResponseWriter {
     /** Values and error messages hold users' bytes, which a browser must neither run nor give to another origin. */
     private static final List<HttpField> DEFAULT_HEADERS = List.of(
@@ -21,20 +19,19 @@ final class ResponseWriter {
             new PreEncodedHttpField("Cross-Origin-Resource-Policy", "same-origin"),
             new PreEncodedHttpField("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'"));
 
+    private final Request request;
     private final Response response;
-    private final EndPoint connection;
-    private final Scheduler timer;
 
     /** Sets the status and the headers, which announce it if the connection will be closed. */
     ResponseWriter(Request request, Response response, HttpReply reply, boolean close) {
+        this.request = request;
         this.response = response;
-        this.connection = request.getConnectionMetaData().getConnection().getEndPoint();
-        this.timer = request.getComponents().getScheduler();
         response.setStatus(reply.status());
         DEFAULT_HEADERS.forEach(response.getHeaders()::put);
         reply.headers().forEach(response.getHeaders()::put);
-        if (!request.consumeAvailable() || close) {
-            response.getHeaders().put(HttpHeader.CONNECTION, "close");
+        // HTTP/2 can drop the rest of a body, and keep the connection.
+        if (!request.consumeAvailable() && !HttpVersions.isHttp2(request) || close) {
+            HttpVersions.retireConnection(request, response);
         }
     }
 
@@ -44,8 +41,7 @@ final class ResponseWriter {
         response.write(last, bytes.buffer(), written);
         if (!written.isDone()) {
             // The idle timeout alone would let a client read slowly forever.
-            Scheduler.Task deadline = timer.schedule(connection::close, NodeHttpServer.CLIENT_TIMEOUT);
-            written.whenComplete((done, failure) -> deadline.cancel());
+            HttpVersions.abortUnless(written, NodeHttpServer.CLIENT_TIMEOUT, request);
         }
         return written;
     }

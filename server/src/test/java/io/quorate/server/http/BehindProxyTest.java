@@ -44,7 +44,7 @@ class BehindProxyTest {
                         new HttpRoute("GET", "/stream/{status}", Optional.empty(), Lane.STREAMS, Set.of(), action),
                         new HttpRoute("GET", "/key/{status}", Optional.empty(), Lane.KEYS, Set.of(), action)),
                 new MetricRegistry(),
-                new HttpSettings(Set.of(HostNames.check("DB.example.org")), HeapShares.ofJvm(), false));
+                new HttpSettings(Set.of(HostNames.check("DB.example.org")), Set.of(), HeapShares.ofJvm(), false));
     }
 
     @AfterAll

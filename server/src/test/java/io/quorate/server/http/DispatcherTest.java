@@ -52,7 +52,7 @@ class DispatcherTest {
         server = NodeHttpServer.start(
                 LOOPBACK,
                 Optional.empty(),
-                new RequestGuard(configured, Optional.empty(), () -> access, Set.of()),
+                new RequestGuard(configured, Optional.empty(), () -> access, HttpSettings.defaults()),
                 routes,
                 new MetricRegistry(),
                 HttpSettings.defaults());
@@ -166,7 +166,7 @@ class DispatcherTest {
         server = NodeHttpServer.start(
                 LOOPBACK,
                 Optional.empty(),
-                new RequestGuard(LOOPBACK, Optional.empty(), access::get, Set.of()),
+                new RequestGuard(LOOPBACK, Optional.empty(), access::get, HttpSettings.defaults()),
                 List.of(route),
                 new MetricRegistry(),
                 HttpSettings.defaults());

@@ -32,6 +32,7 @@ import org.awaitility.core.ConditionFactory;
 /** Three node processes with TLS and roles, behind nginx and HAProxy. The tokens have roles only on the shards {@code users-*}. */
 final class BalancedCluster {
     static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final String PAGE = "https://shop.example.com";
     static final String ROUTE = "/api/v1/shards/users";
 
     private static final List<String> JVM = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
@@ -63,7 +64,7 @@ final class BalancedCluster {
                 .version(HttpClient.Version.HTTP_1_1)
                 .sslContext(trusting(tls.resolve("ca.crt")))
                 .build();
-        nodes = new NodeProcesses(processes, 3, JVM, "memory: 32MiB\nhttpHosts: [" + Balancer.HOST + "]\n");
+        nodes = new NodeProcesses(processes, 3, JVM, "memory: 32MiB\nhttpHosts: [" + Balancer.HOST + "]\nhttpOrigins: [" + PAGE + "]\n");
         nginx = Balancer.nginx(processes, tls, httpPorts);
         haproxy = Balancer.haproxy(processes, tls, httpPorts);
     }

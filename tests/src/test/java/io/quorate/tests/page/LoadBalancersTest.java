@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.json.Json;
 import java.io.IOException;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -47,6 +49,7 @@ class LoadBalancersTest {
             cluster.startNodes();
             for (Balancer balancer : cluster.balancers()) {
                 checkRoles(balancer);
+                checkListedOrigin(balancer);
                 watchers.add(new BrowserWatcher(browser, balancer, cluster.readerToken));
             }
             try (RouteWriter first = new RouteWriter(cluster, cluster.nginx);
@@ -78,6 +81,28 @@ class LoadBalancersTest {
             cluster.assertStatus(404, request(port, key).header("Cookie", cookie));
             cluster.assertStatus(403, request(port, key).headers("Cookie", cookie, "Sec-Fetch-Site", "cross-site"));
             cluster.assertStatus(404, cluster.asReader(port, key).header("Cookie", "quorate_token=revoked"));
+        });
+    }
+
+    /** A page of another origin gets HTTP/2 and the nodes' headers of CORS, and cannot use the cookie. */
+    private void checkListedOrigin(Balancer balancer) {
+        Supplier<HttpRequest.Builder> fromPage = () -> request(balancer.port(), ROUTE + "/keys")
+                .version(HttpClient.Version.HTTP_2)
+                .header("Origin", BalancedCluster.PAGE);
+        eventually().untilAsserted(() -> {
+            List<HttpResponse<String>> answers = List.of(
+                    cluster.assertStatus(
+                            204,
+                            fromPage.get()
+                                    .header("Access-Control-Request-Method", "GET")
+                                    .method("OPTIONS", HttpRequest.BodyPublishers.noBody())),
+                    cluster.assertStatus(200, fromPage.get().header("Authorization", "Bearer " + cluster.readerToken)),
+                    cluster.assertStatus(401, fromPage.get().header("Cookie", "quorate_token=" + cluster.readerToken)));
+            for (HttpResponse<String> answer : answers) {
+                assertThat(answer.version()).isEqualTo(HttpClient.Version.HTTP_2);
+                assertThat(answer.headers().allValues("Access-Control-Allow-Origin"))
+                        .containsExactly(BalancedCluster.PAGE);
+            }
         });
     }
 

@@ -19,6 +19,9 @@ class PlantedCallerBugsTest {
     private static final PatchedTestRun TOKENS =
             new PatchedTestRun("server", "io.quorate.server.users.HttpCallersTest");
 
+    private static final PatchedTestRun PAGES = new PatchedTestRun("server", "io.quorate.server.http.CrossOriginTest");
+    private static final PatchedTestRun HTTP2 = new PatchedTestRun("cli", "io.quorate.cli.http.Http2Test");
+
     enum PlantedBug {
         CALLERS_SHARE_THEIR_KEYS(
                 APPLY,
@@ -48,6 +51,14 @@ class PlantedCallerBugsTest {
                 TOKENS,
                 "aNewKeyWorksAtOnceAndAWithdrawnOneEndsItsUsers",
                 Patch.ofMain("server", "io.quorate.server.users.Verdict", " && source.known() == keys", "")),
+        A_LISTED_ORIGIN_ADMINISTERS(
+                PAGES,
+                "onlyTheNodesOwnPageReachesTheAdministration",
+                Patch.ofMain("server", "io.quorate.server.http.RequestGuard", "checkListedOrigin(call);", "")),
+        A_LISTED_ORIGIN_USES_THE_CERTIFICATE(
+                HTTP2,
+                "aListedOriginCountsByItsTokenAndNeverByTheBrowsersCertificate",
+                Patch.ofMain("server", "io.quorate.server.http.HttpCall", ".filter(_ -> !crossOrigin)", "")),
         A_SESSION_ANSWERS_ANYONE(
                 APPLY,
                 "noOtherCallerReadsForgetsOrEndsASession",

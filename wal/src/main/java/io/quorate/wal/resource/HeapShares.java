@@ -44,6 +44,8 @@ public record HeapShares(long totalBytes) {
         HTTP_STREAMS(4),
         /** The HTTP answers and the results of watches that clients have yet to read. */
         HTTP_ANSWERS(4),
+        /** The open requests of HTTP/2, with their headers and the parts of their bodies that may arrive unasked. */
+        HTTP2_REQUESTS(4),
         /** The users whose tokens the HTTP API has checked. */
         HTTP_TOKENS(32);
 

@@ -38,7 +38,12 @@ public enum Library {
                     "jetty-server", "org.eclipse.jetty.server.Server",
                     "jetty-http", "org.eclipse.jetty.http.HttpField",
                     "jetty-io", "org.eclipse.jetty.io.EndPoint",
-                    "jetty-util", "org.eclipse.jetty.util.Callback")),
+                    "jetty-util", "org.eclipse.jetty.util.Callback",
+                    "jetty-alpn-server", "org.eclipse.jetty.alpn.server.ALPNServerConnection",
+                    "jetty-alpn-java-server", "org.eclipse.jetty.alpn.java.server.JDK9ServerALPNProcessor",
+                    "jetty-http2-server", "org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory",
+                    "jetty-http2-common", "org.eclipse.jetty.http2.HTTP2Session",
+                    "jetty-http2-hpack", "org.eclipse.jetty.http2.hpack.HpackContext")),
 
     /** Only TLS needs this version. */
     RATIS_THIRDPARTY(
@@ -47,6 +52,7 @@ public enum Library {
             "ratis-thirdparty-misc",
             Map.of("ratis-thirdparty-misc", "org.apache.ratis.thirdparty.io.grpc.Status"));
 
+    private static final String HTTP2 = "jetty-http2-";
     private static final String ANNOTATIONS_GROUP = "com.fasterxml.jackson.core";
     private static final String ANNOTATIONS = "jackson-annotations";
     private static final Pattern NUMBERS = Pattern.compile("(\\d{1,9})(?:\\.(\\d{1,9}))?(?:\\.(\\d{1,9}))?");
@@ -101,7 +107,7 @@ public enum Library {
         return REFUSALS.computeIfAbsent(this, unchecked -> {
             Map<String, String> versions = new TreeMap<>();
             classes.forEach((artifact, type) ->
-                    JarVersions.of(group, artifact, type).ifPresent(version -> versions.put(artifact, version)));
+                    JarVersions.of(groupOf(artifact), artifact, type).ifPresent(version -> versions.put(artifact, version)));
             Optional<String> annotations = this == JACKSON
                     ? JarVersions.of(ANNOTATIONS_GROUP, ANNOTATIONS, "com.fasterxml.jackson.annotation.JsonProperty")
                     : Optional.empty();
@@ -114,7 +120,7 @@ public enum Library {
     Optional<String> refusalOf(Map<String, String> versions) {
         String leading = versions.getOrDefault(main, minimum);
         for (Map.Entry<String, String> jar : new TreeMap<>(versions).entrySet()) {
-            String found = "the class path has " + group + ":" + jar.getKey() + " " + jar.getValue() + ", but ";
+            String found = found(jar);
             if (isOlder(jar.getValue(), minimum, 3)) {
                 return Optional.of(found + "Quorate needs " + minimum + " or newer; raise its version in your build");
             }
@@ -123,7 +129,22 @@ public enum Library {
                         found + main + " " + leading + " needs it in the same minor version; align them in your build");
             }
         }
-        return Optional.empty();
+        // Jetty's HTTP/2 uses internals of its server, which change between patch releases.
+        return new TreeMap<>(versions)
+                .entrySet().stream()
+                        .filter(jar -> versions.containsKey(main) && jar.getKey().startsWith(HTTP2))
+                        .filter(jar -> isOlder(jar.getValue(), leading, 3) || isOlder(leading, jar.getValue(), 3))
+                        .findFirst()
+                        .map(jar -> found(jar) + main + " " + leading + " needs it in the same version; import "
+                                + group + ":jetty-bom in your build");
+    }
+
+    private String found(Map.Entry<String, String> jar) {
+        return "the class path has " + groupOf(jar.getKey()) + ":" + jar.getKey() + " " + jar.getValue() + ", but ";
+    }
+
+    private String groupOf(String artifact) {
+        return artifact.startsWith(HTTP2) ? group + ".http2" : group;
     }
 
     /** Jackson 3.n shares its annotations with Jackson 2, and needs their version 2.(20 + n). */

@@ -40,6 +40,18 @@ class LibraryTest {
     }
 
     @Test
+    void theHttp2OfJettyNeedsTheVersionOfItsServer() {
+        for (String server : new String[] {"12.0.21", "12.1.13", "12.1.17"}) {
+            assertThat(Library.JETTY.refusalOf(Map.of("jetty-server", server, "jetty-http2-server", "12.1.16")))
+                    .get()
+                    .asString()
+                    .contains("org.eclipse.jetty.http2:jetty-http2-server 12.1.16", server, "jetty-bom");
+            assertThat(Library.JETTY.refusalOf(Map.of("jetty-server", server, "jetty-http2-server", server)))
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void jacksonNeedsTheAnnotationsOfItsMinorVersion() {
         assertThat(Library.refusalOfAnnotations("2.19.0", "3.3.1").orElseThrow())
                 .contains("com.fasterxml.jackson.core:jackson-annotations 2.19.0", "3.3.1 needs 2.23 or newer");
