@@ -132,8 +132,8 @@ public final class ClusterApi implements NodeModule {
                 routable(
                         read("POST", "shards/{shard}/queries/{request}", CallApi.QUERY_PARAMETERS, CallApi::query),
                         CallApi::queryOfRoute),
-                watch("GET", Set.of(WatchApi.REQUEST)),
-                watch("POST", Set.of()),
+                watch("GET", Set.of(WatchApi.REQUEST, WatchApi.DIFF)),
+                watch("POST", Set.of(WatchApi.DIFF)),
                 routable(
                         read("GET", "shards/{shard}/openapi.json", Set.of(), CallApi::describe),
                         CallApi::describeRoute),

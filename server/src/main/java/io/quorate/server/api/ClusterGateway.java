@@ -58,6 +58,7 @@ final class ClusterGateway implements AutoCloseable {
     private final ModuleContext node;
     private final TopologySurvey survey;
     private final ChangeFeeds changes;
+    private final WatchGroups watches;
     private final RouteCache routes;
     private final RemoteShards remote = new RemoteShards(this::lookUp, System::nanoTime);
     private final CallForms forms = new CallForms();
@@ -78,6 +79,7 @@ final class ClusterGateway implements AutoCloseable {
         this.routes = node.offered(RouteCache.class).orElseThrow();
         this.survey = new TopologySurvey(node);
         this.changes = new ChangeFeeds(() -> openAdmin(KEY_TIMEOUT), node.threads());
+        this.watches = new WatchGroups(changes.senders());
         this.lookups = node.threads().pool("http-lookup", MAX_LOOKUPS, 0, Stop.INTERRUPT);
         this.requests = node.threads().virtualThreads("http-admin");
     }
@@ -103,6 +105,10 @@ final class ClusterGateway implements AutoCloseable {
 
     ChangeFeeds changes() {
         return changes;
+    }
+
+    WatchGroups watches() {
+        return watches;
     }
 
     TopologyView topology() {

@@ -130,13 +130,13 @@ final class ServiceDocument {
     private static Operation watch(CallQuery.Operation request, JsonSchemas schemas) {
         ApiResponse events = new ApiResponse()
                 .description("Each event without a name is a " + request.name()
-                        + "Response; 'refusal' and 'end' are a Problem.")
+                        + "Response; 'patch' is a JSON Patch for the last one; 'refusal' and 'end' are a Problem.")
                 .content(new Content()
                         .addMediaType("text/event-stream", new MediaType().schema(JsonSchemas.type("string"))));
         Operation watch = operation(request, schemas)
                 .operationId("watch-" + request.name())
                 .summary("Streams the result of " + request.name() + ", and each new one")
-                .parameters(null);
+                .parameters(List.of(API.getComponents().getParameters().get("watchDiff")));
         watch.getResponses().put("200", events);
         return watch;
     }

@@ -23,14 +23,17 @@ public final class AnswerBudget {
     /** A reservation is at most this part of the budget, so that it is granted even if the heap is small. */
     private static final int LARGEST_RESERVATION_DIVISOR = 8;
 
+    /** Results that are kept only as the base of a patch get this part of the budget, so they never stop a read. */
+    private static final int KEPT_DIVISOR = 4;
+
     private record Queue(String caller, String shard) {}
 
     /** Some bytes of the budget. */
     public final class Hold {
-        private final Queue queue;
         private final CompletableFuture<Void> granted = new CompletableFuture<>();
 
         // Guarded by the budget.
+        private Queue queue;
         private long bytes;
         private State state;
 
@@ -38,6 +41,10 @@ public final class AnswerBudget {
             this.queue = queue;
             this.bytes = bytes;
             this.state = state;
+        }
+
+        public AnswerBudget budget() {
+            return AnswerBudget.this;
         }
 
         /** Completes when the read may begin, on the thread that has freed the memory. It is cancelled by an earlier {@link #release}. */
@@ -48,6 +55,43 @@ public final class AnswerBudget {
         /** Replaces the estimate by the size of the finished result. It does nothing after {@link #release}. */
         public void settle(long resultBytes) {
             change(this, State.SENDING, resultBytes);
+        }
+
+        /** Returns whether a settled result may stay in memory after it was sent. */
+        public boolean tryKeep() {
+            synchronized (AnswerBudget.this) {
+                if (state == State.SENDING && kept.tryTake(queue.caller(), bytes)) {
+                    state = State.KEPT;
+                }
+                return state == State.KEPT;
+            }
+        }
+
+        /** Undoes {@link #tryKeep}. */
+        public void stopKeeping() {
+            synchronized (AnswerBudget.this) {
+                if (state == State.KEPT) {
+                    kept.giveBack(queue.caller(), bytes);
+                    state = State.SENDING;
+                }
+            }
+        }
+
+        /** Counts a settled result against a caller whose client has not taken it, although there is a newer one. */
+        public void outdate(String caller) {
+            List<Hold> started;
+            synchronized (AnswerBudget.this) {
+                if (state == State.RELEASED || state == State.OUTDATED && caller.equals(queue.caller())) {
+                    return;
+                }
+                uncount(this);
+                queue = new Queue(caller, queue.shard());
+                state = State.OUTDATED;
+                shares.take(caller, bytes);
+                outdated.take(caller, bytes);
+                started = startWaiting();
+            }
+            started.forEach(each -> each.granted.complete(null));
         }
 
         /** Gives the bytes back, or stops waiting for them. Idempotent. */
@@ -61,10 +105,16 @@ public final class AnswerBudget {
         WAITING,
         READING,
         SENDING,
+        KEPT,
+        OUTDATED,
         RELEASED
     }
 
     private final CallerShares shares;
+
+    // These count a part of the same bytes.
+    private final CallerShares kept;
+    private final CallerShares outdated;
 
     // Guarded by this. The queues take turns, and each stream has at most one place in them.
     private final Map<Queue, SequencedSet<Hold>> waiting = new LinkedHashMap<>();
@@ -72,6 +122,17 @@ public final class AnswerBudget {
 
     public AnswerBudget(HeapShares heap) {
         this.shares = new CallerShares(Math.min(MAX_BYTES, heap.bytesOf(HeapShares.Share.HTTP_ANSWERS)));
+        this.kept = new CallerShares(shares.capacity() / KEPT_DIVISOR);
+        this.outdated = new CallerShares(shares.capacity());
+    }
+
+    public long heldBy(String caller) {
+        return shares.heldBy(caller);
+    }
+
+    /** Returns whether a caller's {@linkplain Hold#outdate outdated} results take more than is free. */
+    public boolean isBehind(String caller) {
+        return outdated.heldBy(caller) > Math.max(0, shares.free());
     }
 
     long capacity() {
@@ -113,20 +174,29 @@ public final class AnswerBudget {
         synchronized (this) {
             if (hold.state == State.RELEASED) {
                 return;
-            } else if (hold.state == State.WAITING) {
-                stopWaiting(hold);
-            } else {
-                shares.giveBack(hold.queue.caller(), hold.bytes);
             }
-            if (hold.state == State.READING) {
-                readingBytes.compute(hold.queue, (_, sum) -> sum == hold.bytes ? null : sum - hold.bytes);
-            }
+            uncount(hold);
             hold.state = state;
             hold.bytes = bytes;
             shares.take(hold.queue.caller(), bytes);
             started = startWaiting();
         }
         started.forEach(each -> each.granted.complete(null));
+    }
+
+    private void uncount(Hold hold) {
+        if (hold.state == State.WAITING) {
+            stopWaiting(hold);
+            return;
+        }
+        shares.giveBack(hold.queue.caller(), hold.bytes);
+        if (hold.state == State.READING) {
+            readingBytes.compute(hold.queue, (_, sum) -> sum == hold.bytes ? null : sum - hold.bytes);
+        } else if (hold.state == State.KEPT) {
+            kept.giveBack(hold.queue.caller(), hold.bytes);
+        } else if (hold.state == State.OUTDATED) {
+            outdated.giveBack(hold.queue.caller(), hold.bytes);
+        }
     }
 
     private void stopWaiting(Hold hold) {

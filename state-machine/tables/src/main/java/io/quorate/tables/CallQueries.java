@@ -154,7 +154,8 @@ final class CallQueries {
                 schema.version() == 1 ? List.of() : handler.results().labels(handler.since(), any -> true),
                 renamedResult(schema, layout, handler),
                 kind == Kind.QUERY_ALL ? Optional.empty() : Optional.of(form),
-                List.of());
+                List.of(),
+                true);
     }
 
     /** The JSON of a result changes with the shard's version, and not with its build. */

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The tables of one shard at one moment, as a handler sees them. It is valid only during the handler's call. It never shows rows that belong
@@ -34,11 +35,19 @@ public sealed class Reads permits Writes {
     /** Empty for a query on all shards, which may ask for any key. */
     private final Optional<KeyUse> keys;
 
-    private final Caller caller;
+    /** Is asked only when the handler asks, because watches share the results of all other runs. */
+    private final Supplier<Caller> caller;
+
     private final CursorSeal seal;
 
     @SuppressWarnings("checkstyle:ParameterNumber") // It only holds them.
-    Reads(Layout layout, StateView view, boolean blank, Optional<KeyUse> keys, Caller caller, CursorSeal seal) {
+    Reads(
+            Layout layout,
+            StateView view,
+            boolean blank,
+            Optional<KeyUse> keys,
+            Supplier<Caller> caller,
+            CursorSeal seal) {
         this.seal = seal;
         this.caller = caller;
         this.keys = keys;
@@ -52,9 +61,9 @@ public sealed class Reads permits Writes {
         return layout.version();
     }
 
-    /** Returns what has sent this request. */
+    /** Returns what has sent this request. If a query calls this, that result is not shared with the watches of other callers. */
     public Caller caller() {
-        return caller;
+        return caller.get();
     }
 
     /** Returns the row that has a key. */

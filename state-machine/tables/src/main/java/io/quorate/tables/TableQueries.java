@@ -12,26 +12,44 @@ import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.RowQuery;
 import io.quorate.tables.wire.ShapedQuery;
+import io.quorate.tables.wire.TracedQuery;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /** Answers the queries of a {@link TableApplication}: the reserved ones itself, and the others through their handlers. Thread-safe. */
 record TableQueries(
         Schema schema, EmitTimes emitTimes, HandlerTimes times, UnnamedKeys unnamedKeys, CursorKeys cursorKeys) {
     Bytes answer(Bytes query, Caller caller, StateView view) {
-        Optional<ShapedQuery> shaped = ShapedQuery.decode(query);
-        if (shaped.isEmpty()) {
-            return answer(query, view, false, caller);
+        Optional<TracedQuery> traced = TracedQuery.decode(query);
+        if (traced.isPresent()) {
+            return trace(traced.get().query(), caller, view).encode();
         }
-        Bytes inner = shaped.get().query();
-        return schema.newest()
-                .query(Handler.nameIn(new TupleReader(inner)))
-                .mismatch(shaped.get().shapes())
-                .map(refusal -> QueryAnswers.of(refusal, true))
-                .orElseGet(() -> answer(inner, view, true, caller));
+        return ShapedQuery.decode(query)
+                .map(shaped -> answerShaped(shaped, () -> caller, view))
+                .orElseGet(() -> answer(query, view, false, () -> caller));
     }
 
-    private Bytes answer(Bytes sent, StateView view, boolean shaped, Caller caller) {
+    private TracedQuery.Answer trace(ShapedQuery query, Caller caller, StateView view) {
+        AtomicBoolean looked = new AtomicBoolean();
+        Supplier<Caller> noted = () -> {
+            looked.set(true);
+            return caller;
+        };
+        Bytes answer = answerShaped(query, noted, view);
+        return new TracedQuery.Answer(looked.get(), answer);
+    }
+
+    private Bytes answerShaped(ShapedQuery shaped, Supplier<Caller> caller, StateView view) {
+        return schema.newest()
+                .query(Handler.nameIn(new TupleReader(shaped.query())))
+                .mismatch(shaped.shapes())
+                .map(refusal -> QueryAnswers.of(refusal, true))
+                .orElseGet(() -> answer(shaped.query(), view, true, caller));
+    }
+
+    private Bytes answer(Bytes sent, StateView view, boolean shaped, Supplier<Caller> caller) {
         Optional<Layout> stored = StoredCatalog.read(schema, view);
         // A shard without a catalog is empty. It is at version 1, or will store its catalog in a moment.
         Layout layout = stored.orElseGet(() -> schema.layout(schema.oldestVersion()));

@@ -58,7 +58,7 @@ public final class Writes extends Reads {
             KeyUse keys,
             EmitTimes emitTimes,
             CursorSeal seal) {
-        super(layout, transaction, false, Optional.of(keys), context.caller(transaction.featureLevel()), seal);
+        super(layout, transaction, false, Optional.of(keys), () -> context.caller(transaction.featureLevel()), seal);
         this.checksOwnership = keys != KeyUse.IGNORED || !transaction.ownsEveryKey();
         this.context = context;
         this.entry = context.entry;

@@ -21,8 +21,22 @@ class PlantedCallerBugsTest {
 
     private static final PatchedTestRun PAGES = new PatchedTestRun("server", "io.quorate.server.http.CrossOriginTest");
     private static final PatchedTestRun HTTP2 = new PatchedTestRun("cli", "io.quorate.cli.http.Http2Test");
+    private static final PatchedTestRun WATCHES =
+            new PatchedTestRun("cli", "io.quorate.cli.command.security.SharedWatchesTest");
 
     enum PlantedBug {
+        A_PERSONAL_RESULT_IS_SHARED(
+                WATCHES,
+                "aResultThatDependsOnItsCallerGoesOnlyToThatCaller",
+                Patch.ofMain("server", "io.quorate.server.api.WatchGroup", "if (personal) {", "if (number < 0) {")),
+        ONE_IMPERSONAL_SHARD_IS_ENOUGH_TO_SHARE(
+                WATCHES,
+                "aResultThatDependsOnItsCallerGoesOnlyToThatCaller",
+                Patch.ofMain(
+                        "server",
+                        "io.quorate.server.api.WatchApi",
+                        "!impersonal.containsAll(reached)",
+                        "impersonal.isEmpty()")),
         CALLERS_SHARE_THEIR_KEYS(
                 APPLY,
                 "fromLevelFourteenEachCallerHasItsOwnKeysWhateverItsClaims",

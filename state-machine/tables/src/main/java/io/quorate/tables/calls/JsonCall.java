@@ -16,6 +16,7 @@ import io.quorate.tables.wire.OmittedFields;
 import io.quorate.tables.wire.RefusalText;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.ShapedQuery;
+import io.quorate.tables.wire.TracedQuery;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A request that a replica or a {@link CallForm} has encoded. Its caller finds the shard of its {@link #routingKeys}, and sends it there. All steps
@@ -192,6 +194,25 @@ public final class JsonCall {
         return resultOf(shard.query(shaped, consistency, preference, timeLeft()));
     }
 
+    /**
+     * Reads one shard linearizably, and also returns whether the handler has looked at its caller. The answer of a replica that cannot tell
+     * counts as personal. A {@link CallForm} must not have encoded this call.
+     */
+    public CompletableFuture<TracedQuery.Answer> trace(ShardClient shard) {
+        ShapedQuery shaped = new ShapedQuery(prepared.shapes(), prepared.request());
+        Function<Bytes, CompletableFuture<Bytes>> ask =
+                query -> shard.query(query, ReadConsistency.LINEARIZABLE, ReadPreference.PRIMARY, timeLeft())
+                        .thenApply(QueryResult::value);
+        Supplier<CompletableFuture<TracedQuery.Answer>> untraced =
+                () -> orFailed(ask.apply(shaped.encode())).thenApply(answer -> new TracedQuery.Answer(true, answer));
+        if (!prepared.traces()) {
+            return untraced.get();
+        }
+        // During an upgrade, the replica that answers may be older than the one that has prepared the request.
+        return TableService.ifRejected(
+                ask.apply(new TracedQuery(shaped).encode()).thenApply(TracedQuery.Answer::decode), _ -> untraced.get());
+    }
+
     /** A replica checks the keys of a query as it was sent, and a constructor may change them. */
     private static boolean isDeclined(Throwable failure) {
         return failure instanceof IllegalArgumentException
@@ -223,17 +244,27 @@ public final class JsonCall {
     }
 
     private CompletableFuture<Bytes> resultOf(CompletableFuture<QueryResult> answer) {
+        return orFailed(answer).thenApply(answered -> resultIn(answered.value()));
+    }
+
+    private <T> CompletableFuture<T> orFailed(CompletableFuture<T> answer) {
         return TableService.ifRejected(
-                        answer,
-                        failure -> CompletableFuture.failedFuture(new CallException(
-                                Reason.QUERY_FAILED, "the query " + name + " has failed: " + failure.getMessage())))
-                .thenApply(answered -> {
-                    TupleReader in = new TupleReader(answered.value());
-                    if (!in.bool()) {
-                        throw refusal(in.bytes());
-                    }
-                    return in.rest();
-                });
+                answer,
+                failure -> CompletableFuture.failedFuture(new CallException(
+                        Reason.QUERY_FAILED, "the query " + name + " has failed: " + failure.getMessage())));
+    }
+
+    /**
+     * Returns the encoded result in a shard's answer to a query.
+     *
+     * @throws CallException if the query was refused
+     */
+    public static Bytes resultIn(Bytes answer) {
+        TupleReader in = new TupleReader(answer);
+        if (!in.bool()) {
+            throw refusal(in.bytes());
+        }
+        return in.rest();
     }
 
     private static CallException refusal(Bytes text) {

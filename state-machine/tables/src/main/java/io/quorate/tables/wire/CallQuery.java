@@ -57,6 +57,7 @@ public record CallQuery(Question question) {
      * @param renamedResult the result's shape with the names of the shard's version, if {@code shapes} may have other ones
      * @param form none for a query on all shards
      * @param omitted what the caller appends to a command. A replica of 0.9 names no field
+     * @param traces whether the replica answers a {@link TracedQuery}, which one of 0.9 does not
      */
     public record Prepared(
             Kind kind,
@@ -68,12 +69,23 @@ public record CallQuery(Question question) {
             List<Label> resultLabels,
             Optional<Shape> renamedResult,
             Optional<Form> form,
-            List<OmittedFields.Place> omitted)
+            List<OmittedFields.Place> omitted,
+            boolean traces)
             implements Preparation {
         /** Returns the same for another request of this name. */
         public Prepared with(Bytes other, List<Bytes> keys, OmittedFields left) {
             return new Prepared(
-                    kind, other, shapes, keys, version, shardVersion, resultLabels, renamedResult, form, left.places());
+                    kind,
+                    other,
+                    shapes,
+                    keys,
+                    version,
+                    shardVersion,
+                    resultLabels,
+                    renamedResult,
+                    form,
+                    left.places(),
+                    traces);
         }
     }
 

@@ -36,9 +36,10 @@ public record EncodedCall(long fingerprint, boolean oneKey, Bytes request) {
         return Optional.of(new EncodedCall(in.integer(), in.bool(), in.rest()));
     }
 
-    /** Returns the request inside a query of this form or a {@link ShapedQuery}, and any other query as it is. */
+    /** Returns the request inside a query of this form, a {@link ShapedQuery} or a {@link TracedQuery}, and any other query as it is. */
     public static Bytes requestIn(Bytes query) {
         return ShapedQuery.decode(query)
+                .or(() -> TracedQuery.decode(query).map(TracedQuery::query))
                 .map(ShapedQuery::query)
                 .or(() -> decode(query).map(EncodedCall::request))
                 .orElse(query);

@@ -96,6 +96,14 @@ public final class QueryWatch<T> implements AutoCloseable {
         return next.future;
     }
 
+    /** Makes the watch read again without waiting for a change, as soon as a caller waits and no read is under way. */
+    public void refresh() {
+        synchronized (this) {
+            stale = true;
+        }
+        advance();
+    }
+
     /** Takes the next step, if a caller waits and no other step is under way. */
     private void advance() {
         List<Runnable> steps = new ArrayList<>();
