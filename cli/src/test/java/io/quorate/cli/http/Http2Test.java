@@ -43,6 +43,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.SubmissionPublisher;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -228,6 +230,22 @@ class Http2Test {
         assertThat(send(write(1)).body()).contains("NOT_SERVING");
         assertThat(send(write(1)).connectionLabel()).isNotEqualTo(watch.connectionLabel());
         assertThat(server.awaitAccepted(TIMEOUT)).isTrue();
+    }
+
+    @Test
+    void aClientThatDoesNotAskForHttp2GetsHttp1() throws IOException {
+        start(32 << 20);
+        for (String[] offered : new String[][] {{}, {"http/1.1"}, {"http/1.0"}}) {
+            try (SSLSocket socket = (SSLSocket) tls.context()
+                    .getSocketFactory()
+                    .createSocket("127.0.0.1", server.address().getPort())) {
+                SSLParameters parameters = socket.getSSLParameters();
+                parameters.setApplicationProtocols(offered);
+                socket.setSSLParameters(parameters);
+                socket.getOutputStream().write("GET /nothing HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                assertThat(socket.getInputStream().readNBytes(12)).asString().matches("HTTP/1.[01] 404");
+            }
+        }
     }
 
     @Test

@@ -62,6 +62,14 @@ class ConfigFileTest {
     }
 
     @Test
+    void aWrongOriginIsNamedWithItsRightForm() {
+        assertThat(parse(GOOD + "httpOrigins: [https://shop.example.com, 'http://[::1]:*']\n").httpOrigins())
+                .containsExactly("https://shop.example.com", "http://[::1]:*");
+        assertThatThrownBy(() -> parse(GOOD + "httpOrigins: [https://shop.example.com/]\n"))
+                .hasMessageContainingAll("'httpOrigins'", "as 'https://shop.example.com'");
+    }
+
+    @Test
     void shippingAddressesAreThoseOfAStandbyOverHttp() {
         assertThat(parse(GOOD + "shippingAddresses: ['http://b1:7101']\n").shippingAddresses())
                 .containsExactly("http://b1:7101");

@@ -16,8 +16,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -235,9 +238,16 @@ public final class NodeHttpServer implements AutoCloseable {
         if (tls.isEmpty()) {
             return new ConnectionFactory[] {http1, http2};
         }
-        ALPNServerConnectionFactory choice = new ALPNServerConnectionFactory(http2.getProtocol(), "http/1.1");
+        // The handshake fails if a client offers only protocols without a factory, as 'curl --http1.0' would.
+        ConnectionFactory oldest = new AbstractConnectionFactory("http/1.0") {
+            @Override
+            public Connection newConnection(Connector connector, EndPoint endPoint) {
+                return http1.newConnection(connector, endPoint);
+            }
+        };
+        ALPNServerConnectionFactory choice = new ALPNServerConnectionFactory("h2", "http/1.1", "http/1.0");
         choice.setDefaultProtocol("http/1.1");
-        return AbstractConnectionFactory.getFactories(tls.get(), choice, http2, http1);
+        return AbstractConnectionFactory.getFactories(tls.get(), choice, http2, http1, oldest);
     }
 
     /** With an access policy the certificate is optional, because the holder of a token has none. */
