@@ -28,6 +28,7 @@ import io.quorate.wal.log.RejectReason;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -218,6 +219,26 @@ class ShardDriverTest {
             assertThatIllegalStateException()
                     .isThrownBy(() -> bells.apply("a 1"))
                     .withMessageContaining("was split");
+        }
+    }
+
+    @Test
+    void theDriverOfASplitShardMovesTimeAndRestartsInAllItsHalves() {
+        try (ShardDriver bells = ShardDriver.of(Bells::new)) {
+            List.of("a 5", "g 3", "x 4", "y 9").forEach(bells::apply);
+            List<ShardDriver> halves = bells.splitAt("m");
+            halves.get(0).splitAt("f");
+
+            bells.checkpoint();
+            bells.crash();
+            bells.restart();
+            bells.moveWallClock(Duration.ofDays(1));
+            assertThat(bells.timers()).hasSize(4).isSortedAccordingTo(Comparator.comparing(PendingTimer::dueMillis));
+            assertThat(ring(bells, 5)).containsExactly("g 3 at 3000", "x 4 at 4000", "a 5 at 5000");
+
+            bells.advanceTimeWithoutTimers(Duration.ofSeconds(5));
+            assertThat(List.of(bells.now(), halves.get(1).now())).containsOnly(ShardDriver.START.plusSeconds(10));
+            assertThat(ring(bells, 0)).hasSize(4).contains("y 9 at 10000").allMatch(it -> it.endsWith(" at 10000"));
         }
     }
 

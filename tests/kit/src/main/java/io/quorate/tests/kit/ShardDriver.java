@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,9 @@ import org.slf4j.LoggerFactory;
  * <p>If the application throws at an entry, the call throws an exception that names the entry and has the application's as its cause. The
  * shard is then halted, as a replica would be, until {@link #restart(Supplier)} brings a build that can apply the entry.
  *
+ * <p>After a split, the methods for time, checkpoints, restarts and upgrades act on all shards that came from this one. Those for the
+ * requests and keys of a single shard throw; use {@link #route} or the drivers of the halves.
+ *
  * <p>Close the driver: an own state has files in a temporary directory. Not thread-safe.
  */
 @Stable
@@ -57,7 +61,7 @@ public final class ShardDriver implements AutoCloseable {
     public static final Instant START = Instant.parse("2025-01-01T00:00:00Z");
 
     /** Ends a trim that never finishes, and timers that set each other without letting time pass. */
-    private static final int MOST_STEPS = 100_000;
+    static final int MOST_STEPS = 100_000;
 
     private static final Logger log = LoggerFactory.getLogger(ShardDriver.class);
 
@@ -219,13 +223,20 @@ public final class ShardDriver implements AutoCloseable {
         return split ? halves.stream().flatMap(ShardDriver::serving) : Stream.of(this);
     }
 
+    /** Returns the same shards, after checking that each of them can take a step. */
+    private List<ShardDriver> running() {
+        serving().forEach(ShardDriver::checkServing);
+        return serving().toList();
+    }
+
     DrivenLeader leader() {
         return leader;
     }
 
-    /** Returns the cluster time, which the next entry gets as its timestamp. Only the methods that advance it change it. */
+    /** Returns the cluster time, which the next entry gets as its timestamp. Only the methods that advance it change it. After a split, it is the latest of the halves. */
     public Instant now() {
-        return Instant.ofEpochMilli(leader.nowMillis());
+        return Instant.ofEpochMilli(
+                serving().mapToLong(shard -> shard.leader.nowMillis()).max().orElseThrow());
     }
 
     /**
@@ -236,46 +247,28 @@ public final class ShardDriver implements AutoCloseable {
      * @throws IllegalStateException if timers keep setting timers that are due at once
      */
     public List<FiredTimer> advanceTime(Duration duration) {
-        long end = after(duration);
-        List<FiredTimer> fired = new ArrayList<>();
-        fireDueTimers(fired);
-        while (leader.nowMillis() < end) {
-            leader.moveTimeTo(Math.min(end, leader.replica().firstDueAfter(leader.nowMillis())));
-            fireDueTimers(fired);
-        }
-        return List.copyOf(fired);
+        return running().stream()
+                .flatMap(shard -> DriverTime.advance(shard, duration).stream())
+                .sorted(Comparator.comparingLong(FiredTimer::timestampMillis))
+                .toList();
     }
 
     /** Lets time pass without firing timers, as a busy leader may. The next command then comes before a timer that is overdue. */
     public void advanceTimeWithoutTimers(Duration duration) {
-        leader.moveTimeTo(after(duration));
+        running().forEach(shard -> shard.leader.moveTimeTo(DriverTime.after(shard, duration)));
     }
 
     /** Moves only the wall clock, as an outage or a correction of the leader's clock does. The duration may be negative. */
     public void moveWallClock(Duration duration) {
-        checkServing();
-        leader.moveWallClock(duration.toMillis());
-    }
-
-    private long after(Duration duration) {
-        checkServing();
-        if (duration.isNegative()) {
-            throw new IllegalArgumentException("cluster time cannot go back: " + duration);
-        }
-        return Math.addExact(leader.nowMillis(), duration.toMillis());
-    }
-
-    private void fireDueTimers(List<FiredTimer> fired) {
-        if (!halting(() -> leader.fireDueTimers(MOST_STEPS, fired::add))) {
-            throw new IllegalStateException("timers are still due at " + now() + " after " + MOST_STEPS
-                    + " rounds; a timer that sets itself again needs a later due time");
-        }
+        running().forEach(shard -> shard.leader.moveWallClock(duration.toMillis()));
     }
 
     /** Returns the pending timers in the order in which they are due. One whose command names a key of another shard never fires. */
     public List<PendingTimer> timers() {
-        checkServing();
-        return leader.ownTimers();
+        return running().stream()
+                .flatMap(shard -> shard.leader.ownTimers().stream())
+                .sorted(Comparator.comparingLong(PendingTimer::dueMillis))
+                .toList();
     }
 
     /**
@@ -293,54 +286,56 @@ public final class ShardDriver implements AutoCloseable {
 
     /** Writes a checkpoint, from which the next {@link #crash} starts. An own state is saved for it. */
     public void checkpoint() {
-        checkServing();
-        leader.replica().checkpoint(true);
+        running().forEach(shard -> shard.leader.replica().checkpoint(true));
     }
 
     /** Writes a checkpoint, and opens it with a new instance of the application. What the old one kept only in fields is lost. */
     public void restart() {
-        restart(build);
+        serving().forEach(shard -> shard.restart(shard.build));
     }
 
     /** Restarts with another build of the application, as a deploy does. A halted shard writes no checkpoint, and tries its entry again. */
     public void restart(Supplier<? extends Application> newBuild) {
         Objects.requireNonNull(newBuild, "newBuild");
-        if (halt.isEmpty()) {
-            checkpoint();
-        }
-        build = newBuild;
+        serving().filter(shard -> !shard.isHalted()).forEach(ShardDriver::checkpoint);
+        serving().forEach(shard -> shard.build = newBuild);
         crash();
     }
 
     /** Opens the last checkpoint with a new instance of the application, and applies the later entries again. */
     public void crash() {
-        checkOpen();
-        halt = Optional.empty();
-        run(() -> leader.recover(unnamedKeys.watch(build.get())));
+        serving().forEach(shard -> {
+            shard.checkOpen();
+            shard.halt = Optional.empty();
+            shard.run(() -> shard.leader.recover(unnamedKeys.watch(shard.build.get())));
+        });
     }
 
-    /** Returns the apply version that is in force. */
+    /** Returns the apply version that is in force. After a split, it is the lowest of the halves. */
     public int applyVersion() {
-        checkServing();
-        return leader.applyVersion();
+        return Collections.min(
+                running().stream().map(shard -> shard.leader.applyVersion()).toList());
     }
 
     /** Raises the apply version to one that the build has, or refuses to, as {@code quorate shards upgrade} does, and migrates to the end. */
     public void upgrade(int applyVersion) {
         beginUpgrade(applyVersion);
-        run(leader::finishMigration);
+        running().forEach(shard -> shard.run(shard.leader::finishMigration));
     }
 
     /** Only raises the apply version, so that a test can put commands, crashes and splits between the calls of {@link #migrateStep}. */
     public void beginUpgrade(int applyVersion) {
-        leader.checkRaise(applyVersion(), applyVersion);
-        run(() -> leader.commitOwn(DrivenLeader.raise(applyVersion)));
+        running().forEach(shard -> shard.leader.checkRaise(shard.applyVersion(), applyVersion));
+        running().forEach(shard -> shard.run(() -> shard.leader.commitOwn(DrivenLeader.raise(applyVersion))));
     }
 
     /** Takes one step of an unfinished {@linkplain Application#migrate migration}, and returns true if more are due. */
     public boolean migrateStep() {
-        checkServing();
-        return halting(leader::migrateStep);
+        boolean more = false;
+        for (ShardDriver shard : running()) {
+            more |= shard.halting(shard.leader::migrateStep);
+        }
+        return more;
     }
 
     /** Returns the name by which routes know this shard. */
@@ -366,7 +361,7 @@ public final class ShardDriver implements AutoCloseable {
 
     /**
      * Splits the shard, as {@code quorate shards split} does. Each half gets a copy of the state and its share of the timers, and is
-     * trimmed to the end if the application can trim, but see {@link #deferTrims}. The halves have their own clocks from then on. This driver serves no more, and
+     * trimmed to the end if the application can trim, but see {@link #deferTrims}. The halves have their own clocks from then on. This driver takes no more requests, and
      * closing it closes them.
      *
      * @param division sends every key to one of two new shards
@@ -399,18 +394,12 @@ public final class ShardDriver implements AutoCloseable {
 
     /** Makes the halves of later splits keep all rows until {@link #finishTrim}, as those on a node do for a while. */
     public void deferTrims() {
-        defersTrims = true;
+        serving().forEach(shard -> shard.defersTrims = true);
     }
 
     /** Runs the deferred trim of this half or, if this shard was split, of all shards that came from it. */
     public void finishTrim() {
-        serving().forEach(half -> {
-            half.checkServing();
-            if (half.leader.canTrim()
-                    && half.leader.replica().machine().ownedKeys().stage() == OwnedKeys.Stage.KEPT) {
-                half.trimFrom(DrivenLeader.TRIM_START);
-            }
-        });
+        running().forEach(DriverTrims::finish);
     }
 
     /**
@@ -420,39 +409,17 @@ public final class ShardDriver implements AutoCloseable {
      * @throws IllegalStateException if the application has no trim at the apply version in force, or if its trim does not end
      */
     public void trim(Route route) {
-        trimFrom(assignment(KeysCommand.Operation.ASSIGN, route));
+        DriverTrims.assign(this, KeysCommand.Operation.ASSIGN, route);
     }
 
     /** Takes the keys of a route, as {@code quorate shards claim} does. Returns false, and changes nothing, if it has data of others. */
     public boolean claim(Route route) {
-        trimFrom(assignment(KeysCommand.Operation.CLAIM, route));
+        DriverTrims.assign(this, KeysCommand.Operation.CLAIM, route);
         OwnedKeys keys = leader.replica().machine().ownedKeys();
         return keys.missingRule(shard(), List.of(route)).isEmpty();
     }
 
-    private LogRecord assignment(KeysCommand.Operation operation, Route route) {
-        checkServing();
-        if (!route.shards().contains(shard())) {
-            throw new IllegalArgumentException("the route sends no key to shard " + shard() + ": " + route);
-        }
-        if (!leader.canTrim()) {
-            throw new IllegalStateException(
-                    "the application has no trim at apply version " + applyVersion() + "; see trimsSinceVersion");
-        }
-        return leader.assignment(operation, route);
-    }
-
-    private void trimFrom(LogRecord start) {
-        run(() -> leader.commitOwn(start));
-        for (int step = 1; leader.isTrimming(); step++) {
-            if (step == MOST_STEPS) {
-                throw new IllegalStateException("the trim has not ended after " + step + " steps");
-            }
-            run(() -> leader.commitOwn(DrivenLeader.TRIM_STEP));
-        }
-    }
-
-    private void run(Runnable step) {
+    void run(Runnable step) {
         halting(() -> {
             step.run();
             return this;
@@ -460,7 +427,7 @@ public final class ShardDriver implements AutoCloseable {
     }
 
     /** A batch that has failed may be half applied, so the state machine must not be used after it. */
-    private <T> T halting(Supplier<T> step) {
+    <T> T halting(Supplier<T> step) {
         try {
             return step.get();
         } catch (RuntimeException | Error e) {
@@ -474,11 +441,11 @@ public final class ShardDriver implements AutoCloseable {
             throw new IllegalStateException("the driver of shard " + shard() + " is closed");
         }
         if (split) {
-            throw new IllegalStateException("shard " + shard() + " was split; use the drivers of its halves");
+            throw new IllegalStateException("shard " + shard() + " was split; use route() or the drivers of its halves");
         }
     }
 
-    private void checkServing() {
+    void checkServing() {
         checkOpen();
         halt.ifPresent(cause -> {
             throw new IllegalStateException(
