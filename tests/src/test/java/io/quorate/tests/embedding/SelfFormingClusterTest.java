@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.net.LoopbackPorts;
 import io.quorate.statemachine.client.net.QuorateMethods;
 import io.quorate.statemachine.client.wire.AdminCall;
@@ -14,9 +15,12 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.route.Router;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.route.HashRing;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -65,6 +71,22 @@ class SelfFormingClusterTest {
         for (int node = 0; node < disks.length; node++) {
             stop(node);
         }
+    }
+
+    @Test
+    void aRouteIsOpenedAlthoughTheClusterFormsLaterThanARequestWaits() throws IOException {
+        IntFunction<NodeBuilder> builders = node -> QuorateNode.builder(
+                        "n" + node, addresses.get(node), directory.resolve("routed-" + node))
+                .bootstrap(addresses.subList(0, 2))
+                .initialShard(KEPT.value(), "kv")
+                .initialRoute("all", new HashRing(List.of(KEPT)));
+        start(0, builders.apply(0));
+        QuorateClient client = nodes.get(0).client();
+        CompletableFuture<Router> route = CompletableFuture.supplyAsync(() -> Router.open(client, "all"));
+        assertThatThrownBy(() -> client.shard(KEPT).queryAndWait(KEY)).isInstanceOf(ReadUnavailableException.class);
+
+        start(1, builders.apply(1));
+        assertThat(route.join().shards()).containsExactly(KEPT);
     }
 
     @Test

@@ -163,11 +163,15 @@ final class ClientLoop {
     }
 
     void requireOfNode() {
-        if (routing == QuorateClient.NETWORK) {
+        if (!isOfNode()) {
             throw new IllegalStateException(
                     "a remote client cannot call for a user; use node.client() in the program that embeds the node,"
                             + " or pass the user's token to the HTTP API");
         }
+    }
+
+    boolean isOfNode() {
+        return routing != QuorateClient.NETWORK;
     }
 
     /** @throws IllegalStateException on the client's own thread */

@@ -30,6 +30,11 @@ public final class ClientWorkers {
         return ((ShardHandle) client.shard(shard)).direct();
     }
 
+    /** Returns whether the client is a node's own. */
+    public static boolean isOfNode(QuorateClient client) {
+        return client.loop().isOfNode();
+    }
+
     /** @throws IllegalStateException unless the client is a node's own */
     public static void requireOfNode(QuorateClient client) {
         client.loop().requireOfNode();

@@ -37,6 +37,7 @@ import java.util.function.Function;
 @Stable
 public final class Router implements ShardSet {
     private static final Duration READ_PERIOD = Duration.ofSeconds(15);
+    private static final Duration CLUSTER_START = Duration.ofMinutes(2);
     private static final long SHARDS_MAX_AGE_NANOS = 500_000_000;
 
     private final QuorateClient client;
@@ -74,7 +75,8 @@ public final class Router implements ShardSet {
     }
 
     /**
-     * Looks at a route, and waits for it.
+     * Reads a route, and waits for it up to the client's timeout. A node's own client waits up to two minutes, because its program usually
+     * calls this at its start, while the cluster forms or the other nodes are starting too.
      *
      * @param client must stay open for as long as this is used
      * @throws ReadUnavailableException {@code UNKNOWN_SHARD} if the cluster has none of this name; others if its metadata cannot be read
@@ -85,7 +87,8 @@ public final class Router implements ShardSet {
         long askedNanos = System.nanoTime();
         List<KvEntry> found;
         try {
-            found = read(client, name, client.shard(ShardId.METADATA).defaultTimeout());
+            Duration usual = client.shard(ShardId.METADATA).defaultTimeout();
+            found = read(client, name, ClientWorkers.isOfNode(client) ? CLUSTER_START : usual);
         } catch (ReadUnavailableException e) {
             throw new ReadUnavailableException(e.reason(), "route '" + name + "': " + e.getMessage());
         }
