@@ -4,6 +4,10 @@ import io.quorate.server.QuorateMetrics;
 import io.quorate.server.QuorateServer;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.route.Router;
+import io.quorate.tables.TableClient;
+import io.quorate.topology.ShardId;
+import io.quorate.topology.route.HashRing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +39,17 @@ public class TrendingService {
     QuorateServer quorate(Settings settings) throws IOException {
         NodeBuilder node = QuorateNode.builder(settings.node(), settings.address(), Path.of(settings.data()));
         node.application(Trending::new).bootstrap(settings.peers()).initialShard(Trending.SHARD.value(), Trending.NAME);
+        ShardId first = new ShardId("bookmarks-1");
+        node.application(Bookmarks::new)
+                .initialShard(first.value(), Bookmarks.NAME)
+                .initialRoute(Bookmarks.NAME, new HashRing(List.of(first)));
         return QuorateServer.builder(node).failover().start();
+    }
+
+    /** Opening the route waits up to two minutes for the other nodes. */
+    @Bean
+    TableClient bookmarks(QuorateServer quorate) {
+        return TableClient.of(Bookmarks.SCHEMA, Router.open(quorate.node().client(), Bookmarks.NAME));
     }
 
     @Bean

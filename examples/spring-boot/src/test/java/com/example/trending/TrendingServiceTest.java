@@ -17,6 +17,8 @@ import org.springframework.web.client.RestClient;
 /** Runs the whole service on one node. */
 class TrendingServiceTest {
 
+    private static final String USER = "X-Forwarded-User";
+
     @Test
     void servesViewsRunsItsJobAndReportsToActuator(@TempDir Path data) throws IOException {
         try (ConfigurableApplicationContext service = SpringApplication.run(
@@ -28,12 +30,22 @@ class TrendingServiceTest {
                 "--trending.half-life=500ms")) {
             RestClient http = RestClient.create(
                     "http://127.0.0.1:" + service.getEnvironment().getProperty("local.server.port"));
+            http.put().uri("/bookmarks/home").header(USER, "ann").retrieve().toBodilessEntity();
+            assertEquals(
+                    "{\"rows\":[{\"owner\":\"login|ann\",\"page\":\"home\"}],\"next\":null}",
+                    bookmarksOf(http, "ann"));
+            assertEquals("{\"rows\":[],\"next\":null}", bookmarksOf(http, "bob"));
+
             awaitAnswer(http, "/actuator/health/quorate", "UP");
             assertEquals(1, http.post().uri("/pages/home").retrieve().body(Long.class));
             awaitAnswer(http, "/pages/home", "0");
             awaitAnswer(http, "/actuator/metrics/quorate_apply_seconds_count?tag=shard:pages", "VALUE");
             awaitAnswer(http, "/actuator/metrics/quorate_health_node_changes_total", "COUNT");
         }
+    }
+
+    private static String bookmarksOf(RestClient http, String user) {
+        return http.get().uri("/bookmarks").header(USER, user).retrieve().body(String.class);
     }
 
     private static void awaitAnswer(RestClient http, String path, String text) {

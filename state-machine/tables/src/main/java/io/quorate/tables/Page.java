@@ -1,5 +1,6 @@
 package io.quorate.tables;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.quorate.tables.CursorCipher.Part;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
@@ -18,11 +19,11 @@ import java.util.stream.Stream;
  *
  * @param next the cursor of the following page. It is safe in a URL, and stays valid through restarts and splits. From feature level 14 on, it is
  *     encrypted, so it shows no key and cannot be forged
- * @param order tells {@link #merge} where each row belongs; it has no other use, and is encrypted like the cursor
+ * @param order tells {@link #merge} where each row belongs; it has no other use, is encrypted like the cursor, and is left out by Jackson
  * @param <R> the row
  */
 @Stable
-public record Page<R>(List<R> rows, Optional<String> next, Bytes order) {
+public record Page<R>(List<R> rows, Optional<String> next, @JsonIgnore Bytes order) {
     private record Placed<R>(Bytes position, R row) {}
 
     public Page {
