@@ -34,9 +34,12 @@ import picocli.CommandLine.Parameters;
         description = {
             "Runs your application and each new build of it, or else three local nodes with a shard, until Ctrl-C.",
             "",
-            "An application gets one node, and a route of its name over two shards. A new build keeps the data, and closes the"
-                    + " ports for a moment. If its version has risen, the route is upgraded. If it is incomplete or incompatible,"
-                    + " the last good build keeps serving. An edited handler applies only to later commands.",
+            "An application gets one node, and a route of its name over two shards. A new build keeps the data and the"
+                    + " watches, even if it adds to the schema without a new version. If it cannot read the data, that is"
+                    + " deleted; with --keep, the last good build keeps serving instead, as it does if a build is incomplete."
+                    + " If the version has risen, the route is upgraded. An edited handler applies only to later commands.",
+            "",
+            "To call your application as a user, send 'Authorization: Bearer dev:login|ann;tenant=acme'.",
             "",
             "The nodes listen on the loopback interface, without TLS. One of the three that you kill is restarted after ten"
                     + " seconds. Ctrl-C stops the nodes and deletes their data, unless --keep is given."
@@ -106,7 +109,7 @@ final class DevCommand implements Callable<Integer> {
         LogSetup.tellOfNoPeers();
         StopSignal stop = StopSignal.install();
         try (DevNode node =
-                new DevNode(directory, ports.listen().get(0), ports.http().get(0), consensus)) {
+                new DevNode(directory, ports.listen().get(0), ports.http().get(0), consensus, place.keeps())) {
             DevNode.Started started = node.start(files);
             output.tell(started, text(started));
             watch.run(node, stop.requested(), output::note);
@@ -131,6 +134,7 @@ final class DevCommand implements Callable<Integer> {
                 Topology page: %s
                 Data:          %s
                 For commands:  export QUORATE_SERVER=%s
+                As a user:     curl -H 'Authorization: Bearer dev:login|ann;tenant=acme' ...
 
                 Each new build is served by itself. Ctrl-C stops the node and %s its files.""",
                 routes,

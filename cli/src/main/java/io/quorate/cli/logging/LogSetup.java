@@ -121,6 +121,13 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         }
     }
 
+    /** Ends all logging, for a process that deletes the files of a node which it cannot stop. Changes nothing where a file has set logging up. */
+    public static void tellOfNothing() {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context && context.getProperty(OURS) != null) {
+            context.getLoggerList().forEach(logger -> logger.setLevel(Level.OFF));
+        }
+    }
+
     static void tellOfNoPeers(LoggerContext context) {
         if (context.getProperty(OURS) != null) {
             context.getLogger(RATIS).setLevel(Level.ERROR);

@@ -49,8 +49,26 @@ public final class ApplicationJars implements Closeable {
         ApplicationJars jars = new ApplicationJars(builtIn);
         try {
             for (Path source : sources) {
-                jars.add(source);
+                jars.add(source, JarFiles.of(source));
             }
+            return jars;
+        } catch (IOException e) {
+            try (jars) {
+                throw e;
+            }
+        }
+    }
+
+    /**
+     * Loads jars from any places as one source, so they share a class loader.
+     *
+     * @param source names them in messages
+     */
+    public static ApplicationJars loadTogether(Path source, List<Path> files, ApplicationCatalog builtIn)
+            throws IOException {
+        ApplicationJars jars = new ApplicationJars(builtIn);
+        try {
+            jars.add(source, files);
             return jars;
         } catch (IOException e) {
             try (jars) {
@@ -64,8 +82,8 @@ public final class ApplicationJars implements Closeable {
         return catalog;
     }
 
-    private void add(Path source) throws IOException {
-        URLClassLoader loader = open(source);
+    private void add(Path source, List<Path> files) throws IOException {
+        URLClassLoader loader = open(files);
         try {
             List<Provider<Application>> providers = providers(Application.class, source, loader);
             if (providers.isEmpty()) {
@@ -84,7 +102,7 @@ public final class ApplicationJars implements Closeable {
 
     /** Adds the applications of a source, which may have none, and returns the constructor of its only generator. */
     public Supplier<WorkloadGenerator> addWithGenerator(Path source) throws IOException {
-        URLClassLoader loader = open(source);
+        URLClassLoader loader = open(JarFiles.of(source));
         try {
             for (Provider<Application> provider : providers(Application.class, source, loader)) {
                 register(source, provider);
@@ -112,8 +130,8 @@ public final class ApplicationJars implements Closeable {
         return providers;
     }
 
-    private URLClassLoader open(Path source) throws IOException {
-        JarCopies jars = JarCopies.of(source);
+    private URLClassLoader open(List<Path> files) throws IOException {
+        JarCopies jars = JarCopies.of(files);
         copies.add(jars);
         URLClassLoader loader = new URLClassLoader(jars.urls(), Application.class.getClassLoader());
         loaders.add(loader);

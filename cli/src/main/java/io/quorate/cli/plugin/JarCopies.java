@@ -39,9 +39,8 @@ final class JarCopies implements Closeable {
         this.root = directory.path().toAbsolutePath().normalize().resolve("jars");
     }
 
-    /** @throws ApplicationJarException if the source is unusable, or cannot be copied */
-    static JarCopies of(Path source) throws IOException {
-        List<Path> jars = JarFiles.of(source);
+    /** @throws ApplicationJarException if a jar is unusable, or cannot be copied */
+    static JarCopies of(List<Path> jars) throws IOException {
         JarCopies copies = new JarCopies(TemporaryDirectory.create());
         try {
             for (Path jar : jars) {

@@ -4,18 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.cli.command.CommandRun;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
+import java.io.File;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,11 +62,19 @@ class DevNodeTest {
                 record Key(String id) {}
                 record Row(String id, int total) {}
                 sealed interface Call<R> extends Request<R> {}
-                record Add(String id) implements Call<Row> {}
+                record Add(String id) implements Call<String> {}
+                record Count(String id) implements Call<String> {}
                 static final Table<Key, Row> ROWS = Table.of("rows", Key.class, Row.class);
+                /*members*/
                 public Sum() {
-                    super(Schema.builder("sum", Call.class).table(ROWS)
-                            .command(Add.class, (it, state) -> state.put(ROWS, new Row(it.id(), 1))).version(2).build());
+                    super(Schema.builder("sum", Call.class).table(ROWS)/*parts*/
+                            .command(Add.class, (it, state) -> {
+                                state.put(ROWS, new Row(it.id(), 1));
+                                var user = state.caller().user();
+                                return user.map(who -> who.name() + " of " + who.claim("tenant").get()).orElse("nobody");
+                            })
+                            .query(Count.class, (it, state) -> "rows: " + state.count(ROWS.where(it.id())))
+                            .build());
                 }
             }
             """;
@@ -70,6 +86,7 @@ class DevNodeTest {
     private BuildFiles files;
     private DevNode node;
     private String server;
+    private String api;
 
     @BeforeEach
     void createProject() throws IOException {
@@ -77,9 +94,15 @@ class DevNodeTest {
         Path services = Files.createDirectories(classes.resolve("META-INF/services"));
         Files.writeString(services.resolve("io.quorate.statemachine.app.Application"), "Sum");
         files = new BuildFiles(List.of(classes));
+    }
+
+    private DevNode.Started start(BuildFiles build, boolean keepsData) throws IOException {
         List<Integer> ports = FreePorts.pick(2);
-        node = new DevNode(Files.createDirectory(temp.resolve("node")), ports.get(0), ports.get(1), Consensus.RAFT);
+        Path directory = Files.createDirectories(temp.resolve("node"));
+        node = new DevNode(directory, ports.get(0), ports.get(1), Consensus.RAFT, keepsData);
         server = "127.0.0.1:" + ports.get(0);
+        api = "http://127.0.0.1:" + ports.get(1) + "/api/v1/shards/sum/";
+        return node.start(build);
     }
 
     @AfterEach
@@ -90,6 +113,7 @@ class DevNodeTest {
     private void compile(String source) throws IOException {
         String file = Files.writeString(temp.resolve("Sum.java"), source).toString();
         String path = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+        path += File.pathSeparator + classes;
         ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
         assertThat(javac.run(System.out, System.err, "-proc:none", "-cp", path, "-d", classes.toString(), file))
                 .isZero();
@@ -102,6 +126,28 @@ class DevNodeTest {
         }
     }
 
+    private HttpRequest request(String path) {
+        return HttpRequest.newBuilder(URI.create(api + path))
+                .header("Content-Type", "application/json")
+                .header("Authorization", "Bearer dev:login|ann;tenant=acme")
+                .POST(BodyPublishers.ofString("{\"id\": \"a\"}"))
+                .build();
+    }
+
+    private String call(String path) throws IOException, InterruptedException {
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            return http.send(request(path), BodyHandlers.ofString()).body();
+        }
+    }
+
+    private List<String> steps(BuildWatch watch, int count) throws IOException {
+        List<String> notes = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            watch.step(node, notes::add);
+        }
+        return notes;
+    }
+
     private void assertRefused(BuildFiles build, String... reasons) {
         assertThatThrownBy(() -> node.takeUp(build))
                 .isInstanceOf(UnusableBuildException.class)
@@ -111,7 +157,7 @@ class DevNodeTest {
     @Test
     void anEditedHandlerAppliesOnlyToLaterCommandsAndABadBuildChangesNothing() throws Exception {
         compile(SOURCE);
-        assertThat(node.start(files).routes().get(0).shards()).containsExactly("sum-1", "sum-2");
+        assertThat(start(files, true).routes().get(0).shards()).containsExactly("sum-1", "sum-2");
         assertThat(add("1")).isEqualTo("1");
 
         String edited = SOURCE.replace("\"\" + Integer", "\"+\" + Integer");
@@ -129,7 +175,7 @@ class DevNodeTest {
         compile(SOURCE.replace("return 1;", "return 2;"));
         assertRefused(files, "are at version 1", "oldestVersion()");
         compile(SOURCE.replace("\"sum\"", "\"total\""));
-        assertRefused(files, "needs the application 'sum'");
+        assertRefused(files, "lacks the application 'sum'");
         assertThat(add("3")).isEqualTo("1+2+3");
 
         String second = edited.replace("int version() { return 1;", "int version() { return 2;");
@@ -158,17 +204,90 @@ class DevNodeTest {
     }
 
     @Test
-    void anIncompatibleSchemaIsExplained() throws Exception {
+    void anEditedSchemaKeepsTheDataAndTheWatchesIfItCanReadThem() throws Exception {
         compile(TABLES);
-        assertThatThrownBy(() -> node.start(new BuildFiles(List.of(temp)))).hasMessageContaining("--directory");
-        node.start(files);
-        assertThat(CommandRun.of(("tables call sum Add {\"id\":\"a\"} --server " + server).split(" "))
-                        .status())
-                .isZero();
+        assertThatThrownBy(() -> start(new BuildFiles(List.of(temp)), false)).hasMessageContaining("--directory");
+        start(files, false);
+        assertThat(call("commands/Add")).contains("login|ann of acme");
+
+        List<String> events = new CopyOnWriteArrayList<>();
+        HttpClient http = HttpClient.newHttpClient();
+        http.sendAsync(request("watches/Count"), BodyHandlers.ofLines())
+                .thenAcceptAsync(response -> response.body().forEach(events::add));
+        await().until(() -> events.toString().contains("rows: 1"));
+        compile(TABLES.replace("int total", "int total, String note")
+                .replace("it.id(), 1)", "it.id(), 1, \"new\")")
+                .replace("/*members*/", """
+                        record Ping(String id) implements Call<String> {}
+                        static final Index<Row> TOTALS = ROWS.index("totals", "id", "total");""")
+                .replace("/*parts*/", ".index(TOTALS).command(Ping.class, (it, state) -> \"pong\")")
+                .replace("\"rows: \" + state.count(ROWS", "\"entries: \" + state.count(TOTALS"));
+        assertThat(node.takeUp(files))
+                .singleElement()
+                .asString()
+                .contains("keeps the data", "command Ping was added", "index totals was added", "after version(2)");
+        await().until(() -> events.toString().contains("entries: 1"));
+        assertThat(events).noneMatch(line -> line.contains("entries: 0") || line.startsWith("event: end"));
+        assertThat(call("commands/Ping")).contains("pong");
+        http.shutdownNow();
+
         compile(TABLES.replace("int total", "int count"));
-        assertRefused(files, "the field total");
-        try (ClusterAdmin admin = ClusterAdmin.of(server)) {
-            assertThat(admin.problems(SHARD)).isEmpty();
-        }
+        assertThat(node.takeUp(files)).singleElement().asString().contains("all data was deleted", "the field total");
+        assertThat(call("queries/Count")).contains("rows: 0");
+    }
+
+    @Test
+    void keptDataIsNeverDeletedAndAnUnfinishedBuildIsReportedLate() throws Exception {
+        compile(TABLES);
+        BuildWatch watch = new BuildWatch(files);
+        start(files, true);
+        call("commands/Add");
+
+        compile(TABLES.replace("int total", "int count"));
+        assertThat(steps(watch, 10)).singleElement().asString().contains("keeps serving", "--keep", "the field total");
+        compile(TABLES.replace("\"rows\"", "\"Rows\""));
+        assertThat(steps(watch, 10)).singleElement().asString().contains("keeps serving", "lower-case");
+
+        Files.delete(classes.resolve("Sum.class"));
+        assertThat(steps(watch, 2 * BuildWatch.INCOMPLETE_POLLS)).isEmpty();
+        compile(TABLES);
+        assertThat(steps(watch, 10)).singleElement().asString().contains("serves the new build");
+        Files.delete(classes.resolve("Sum.class"));
+        assertThat(steps(watch, 2 * BuildWatch.COMPILING_POLLS))
+                .singleElement()
+                .asString()
+                .contains("keeps serving", "Sum not found");
+        assertThat(call("queries/Count")).contains("rows: 1");
+    }
+
+    @Test
+    void anOptionalLibraryMayBeMissingAndAManifestMayNameAnother() throws Exception {
+        compile("package extra; public interface Sum {}");
+        compile(SOURCE.replace("return \"\" + Integer", "return text.isEmpty() ? \"\" + new Adapter() : \"\" + Integer")
+                + "class Adapter implements extra.Sum {}");
+        DurableFiles.deleteTree(classes.resolve("extra"));
+        start(files, true);
+        assertThat(add("1")).isEqualTo("1");
+
+        Path library = Files.createDirectory(temp.resolve("lib")).resolve("rule.jar");
+        Path manifest = Files.writeString(temp.resolve("manifest"), "Class-Path: lib/rule.jar\n");
+        Path application = temp.resolve("sum.jar");
+        jar("cf", library, "-C", classes, "Rule.class", "-C", classes, "Adapter.class");
+        jar("cfm", application, manifest, "-C", classes, "Sum.class", "-C", classes, "META-INF");
+        BuildFiles jars = new BuildFiles(List.of(application));
+        BuildWatch watch = new BuildWatch(jars);
+        node.takeUp(jars);
+        assertThat(add("2")).isEqualTo("12");
+
+        compile(SOURCE.replace("\"\" + Integer", "\"+\" + Integer"));
+        jar("cf", library, "-C", classes, "Rule.class");
+        assertThat(steps(watch, 10)).singleElement().asString().contains("serves the new build");
+        assertThat(add("3")).isEqualTo("12+3");
+    }
+
+    private static void jar(Object... arguments) {
+        String[] words = Arrays.stream(arguments).map(Object::toString).toArray(String[]::new);
+        assertThat(ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, words))
+                .isZero();
     }
 }

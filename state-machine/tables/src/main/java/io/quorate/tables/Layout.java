@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** A schema as one of its versions stores it. It behaves as a build that knows no later version would. Immutable. */
+/** A schema as one of its versions stores it. It behaves as a build that knows no later version would. Thread-safe. */
 final class Layout {
     private final Declarations declared;
     private final int version;
@@ -36,6 +36,9 @@ final class Layout {
     private final Catalog catalog;
     private final Bytes head;
     private final Map<Handler<?, ?>, CallQuery.Prepared> descriptions = new ConcurrentHashMap<>();
+
+    /** Only {@link SchemaEdits#allow} sets it, before a replica uses the schema. */
+    volatile boolean editable;
 
     /** @throws IllegalArgumentException if a class cannot be stored, or a part needs one that a later version adds */
     Layout(Declarations declared, int version) {

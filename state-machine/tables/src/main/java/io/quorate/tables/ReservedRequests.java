@@ -61,6 +61,9 @@ final class ReservedRequests {
     }
 
     static void validate(Layout layout, Reserved command) {
+        if (SchemaEdits.isAdoption(layout, command)) {
+            return;
+        }
         if (command instanceof Reserved.Insert insert) {
             checkImports(layout, insert.table());
         } else if (command instanceof Reserved.InsertPart part) {
@@ -82,7 +85,9 @@ final class ReservedRequests {
 
     /** @param command has passed {@link #validate} */
     static Bytes apply(Layout layout, Reserved command, LogEntry entry, StateTransaction transaction) {
-        if (command instanceof Reserved.Acknowledge done) {
+        if (SchemaEdits.isAdoption(layout, command)) {
+            return Bytes.EMPTY;
+        } else if (command instanceof Reserved.Acknowledge done) {
             Bytes prefix = layout.outbox(done.outbox()).orElseThrow().prefix;
             done.keys().forEach(key -> transaction.delete(StoreKeys.join(prefix, key)));
             return Bytes.EMPTY;

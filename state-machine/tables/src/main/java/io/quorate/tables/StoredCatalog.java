@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * Keeps a shard's catalog, and holds each build to it. A schema declares all its versions, so there is one rule: what a build declares for the
  * stored version must equal what is stored. A build that differs throws, which halts its replica; a refusal would differ from the result of
- * the other replicas.
+ * the other replicas. {@link SchemaEdits} is the only exception.
  */
 final class StoredCatalog {
     private static final TupleCodec<Catalog> CODEC = Codecs.NEWEST.of(Catalog.class);
@@ -29,6 +29,10 @@ final class StoredCatalog {
                 .toBytes();
     }
 
+    static Optional<Catalog> stored(StateView view) {
+        return view.get(StoreKeys.CATALOG).map(CODEC::decode);
+    }
+
     /** Returns the layout in which the state is stored, or empty if nothing is. */
     static Optional<Layout> read(Schema schema, StateView view) {
         return view.get(StoreKeys.HEAD).map(head -> checked(schema, head, view));
@@ -40,8 +44,11 @@ final class StoredCatalog {
         Optional<Bytes> head = transaction.get(StoreKeys.HEAD);
         if (head.isEmpty() || !head.get().equals(layout.head())) {
             if (head.isPresent()) {
-                layout.migration()
-                        .begin(checked(schema, head.get(), transaction).migration(), transaction);
+                Layout from = checked(schema, head.get(), transaction);
+                if (!from.head().equals(head.get())) {
+                    SchemaEdits.rebuildIndexes(stored(transaction).orElseThrow(), from, transaction);
+                }
+                layout.migration().begin(from.migration(), transaction);
             } else {
                 foreignData(schema, transaction).ifPresent(StoredCatalog::halt);
             }
@@ -79,8 +86,11 @@ final class StoredCatalog {
         if (own.head().equals(head)) {
             return Optional.empty();
         }
-        List<String> differences = own.catalog()
-                .differencesFrom(CODEC.decode(view.get(StoreKeys.CATALOG).orElseThrow()));
+        Catalog stored = stored(view).orElseThrow();
+        if (own.editable && SchemaEdits.conflicts(stored, own.catalog(), view).isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> differences = own.catalog().differencesFrom(stored);
         return Optional.of("this build of " + schema.name() + " contradicts version " + version
                 + " of the schema, as the shard has stored it: " + String.join("; ", differences)
                 + ". Start a build that declares that version as it was, and its additions, renames and drops after version("

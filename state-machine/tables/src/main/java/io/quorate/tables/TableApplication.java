@@ -72,7 +72,7 @@ import java.util.random.RandomGenerator;
  */
 @Stable
 public class TableApplication implements Application, Inspectable, MessageSender, NamedRequests, SealsCursors {
-    private final Schema schema;
+    final Schema schema;
     private final EmitTimes emitTimes = new EmitTimes();
     private final HandlerTimes times = new HandlerTimes();
     private final RowCheck rowCheck = new RowCheck();

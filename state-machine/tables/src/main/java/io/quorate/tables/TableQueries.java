@@ -49,10 +49,11 @@ record TableQueries(
                 .orElseGet(() -> answer(shaped.query(), view, true, caller));
     }
 
-    private Bytes answer(Bytes sent, StateView view, boolean shaped, Supplier<Caller> caller) {
-        Optional<Layout> stored = StoredCatalog.read(schema, view);
+    private Bytes answer(Bytes sent, StateView state, boolean shaped, Supplier<Caller> caller) {
+        Optional<Layout> stored = StoredCatalog.read(schema, state);
         // A shard without a catalog is empty. It is at version 1, or will store its catalog in a moment.
         Layout layout = stored.orElseGet(() -> schema.layout(schema.oldestVersion()));
+        StateView view = SchemaEdits.forQueries(layout, state);
         Optional<EncodedCall> encoded = EncodedCall.decode(sent);
         if (encoded.isEmpty() && sent.startsWith(Reserved.MARK)) {
             return reserved(layout, sent, view);

@@ -8,13 +8,17 @@ import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Finds the threads that stay in one call for longer than its {@link Work.Pace} allows. A thread only publishes its current call, and
@@ -129,6 +133,19 @@ public final class ThreadWatch {
 
     private void forgetEnded() {
         slots.removeIf(slot -> !slot.thread.isAlive());
+    }
+
+    /** Returns a test of whether all the chosen calls that are running now have ended. */
+    public BooleanSupplier endOfRunning(Predicate<Work> chosen) {
+        List<Call> running = slots.stream()
+                .flatMap(slot -> nested(slot.current))
+                .filter(call -> chosen.test(call.work))
+                .toList();
+        return () -> running.stream().allMatch(call -> nested(call.current).noneMatch(call::equals));
+    }
+
+    private static Stream<Call> nested(AtomicReference<Call> innermost) {
+        return Stream.iterate(innermost.get(), Objects::nonNull, call -> call.outer);
     }
 
     /** Returns what the last check found. It never waits. */

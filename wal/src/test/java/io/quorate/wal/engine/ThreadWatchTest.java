@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -33,6 +34,18 @@ class ThreadWatchTest {
     void stop() {
         release.complete(null);
         assertThat(owner.stopAndAwait()).isEmpty();
+    }
+
+    @Test
+    void theEndOfRunningCallsIgnoresOtherWorkAndLaterCalls() {
+        ThreadWatch.Call query = watch.begin(QUERY);
+        ThreadWatch.Call inner = watch.begin(SAVE);
+        BooleanSupplier ended = watch.endOfRunning(QUERY::equals);
+        assertThat(ended.getAsBoolean()).isFalse();
+        inner.end();
+        assertThat(ended.getAsBoolean()).isFalse();
+        query.end();
+        assertThat(watch.get(QUERY, ended::getAsBoolean)).isTrue();
     }
 
     private static void until(Callable<Boolean> condition) {

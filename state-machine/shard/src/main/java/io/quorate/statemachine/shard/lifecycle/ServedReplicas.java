@@ -274,16 +274,28 @@ public final class ServedReplicas {
     /** Refuses new appends, waits for those in consensus, and lets each replica write a checkpoint when its engine closes it. */
     void beginStop(ReplicaTable table, ThreadOwner threads) {
         replicas().forEach(ManagedShard::close);
-        ClosingGroups.awaitAnswers(all().stream().map(Served::shard).toList());
+        requestCheckpoints(all(), table, threads);
+    }
+
+    /** Does the same for one shard with a leader. */
+    void beginStop(ShardId shard, ReplicaTable table, ThreadOwner threads) {
+        Optional.ofNullable(groupOf.get(shard)).flatMap(this::find).ifPresent(hosted -> {
+            hosted.shard().close();
+            requestCheckpoints(List.of(hosted), table, threads);
+        });
+    }
+
+    private void requestCheckpoints(Collection<Served> closed, ReplicaTable table, ThreadOwner threads) {
+        ClosingGroups.awaitAnswers(closed.stream().map(Served::shard).toList());
         checkpointTimeout.ifPresent(timeout -> {
-            long dirtyBytes = all().stream()
+            long dirtyBytes = closed.stream()
                     .mapToLong(hosted -> hosted.driver().state().upkeep().dirtyBytes())
                     .sum();
             long deadline = System.nanoTime()
                     + ClosingGroups.checkpointTime(timeout, dirtyBytes).toNanos();
             ThreadFactory writers = threads.tasks(self.node() + "-final-checkpoint", Stop.INTERRUPT);
             Executor writer = task -> writers.newThread(task).start();
-            for (Served hosted : all()) {
+            for (Served hosted : closed) {
                 // The checkpoint of a damaged replica could inherit the damage, and displace an intact one.
                 if (table.stateOf(hosted.shard().descriptor()).damage().isEmpty()) {
                     hosted.driver().finalCheckpoint().request(writer, deadline);

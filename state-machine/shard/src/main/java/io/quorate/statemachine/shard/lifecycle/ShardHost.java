@@ -311,6 +311,13 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         lives.reopen(shard);
     }
 
+    /** Reopens a shard after a last checkpoint, as a restart of the node would. A new instance of its application then continues. */
+    public void restart(ShardId shard) throws IOException {
+        alone.checkNotRefused();
+        lives.served().beginStop(shard, lives.table(), executors.threads());
+        lives.reopen(shard);
+    }
+
     /** Deletes a shard that an operator has removed, and notes that even if it was never served; may be repeated. */
     public void remove(ShardDescriptor descriptor) throws IOException {
         authority.setAsideIfRival(descriptor.shard());
