@@ -1,6 +1,7 @@
-const WATCH = "/api/v1/shards/bank/watches/Balance";
+import { connect } from "@quorate/client";
+
 const element = (id) => document.getElementById(id);
-let source;
+let watching;
 
 // Names and errors are other people's text, so they are never set as HTML.
 function show(balance, status) {
@@ -8,21 +9,24 @@ function show(balance, status) {
   element("status").textContent = status;
 }
 
-function watch(name) {
-  source?.close();
+async function watch(token, name, signal) {
   element("name").textContent = name;
   show("", "Connecting");
-  source = new EventSource(`${WATCH}?request=${encodeURIComponent(JSON.stringify({ name }))}`);
-  source.onmessage = (event) => show(`${JSON.parse(event.data).result} cents`, "Live");
-  source.addEventListener("refusal", (event) => show("", JSON.parse(event.data).detail));
-  // An EventSource reconnects by itself, unless the node has answered with an error.
-  source.onerror = () =>
-    show("", source.readyState === EventSource.CLOSED ? "The bank has refused to show this balance" : "Reconnecting");
+  const bank = connect({ nodes: [location.origin], route: "bank", token });
+  try {
+    for await (const update of bank.watch("Balance", { name }, { signal })) {
+      if (update.state === "live") show(`${update.result} cents`, "Live");
+      else if (update.state === "refused") show("", update.error.message);
+      else show("", "Reconnecting");
+    }
+  } catch (error) {
+    show("", `The bank has refused to show this balance: ${error.message}`);
+  }
 }
 
 document.querySelector("form").onsubmit = (event) => {
   event.preventDefault();
-  // An EventSource cannot send a header, so nginx.conf makes one of this cookie.
-  document.cookie = `quorate_token=${encodeURIComponent(element("token").value.trim())}; path=${WATCH}; samesite=strict`;
-  watch(element("account").value);
+  watching?.abort();
+  watching = new AbortController();
+  watch(element("token").value, element("account").value, watching.signal);
 };

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 record ManualNames(Set<String> types, Set<String> members, Set<String> constructed) {
     private static final Pattern PAGE =
-            Pattern.compile("(docs/(?!ARCHITECTURE)[\\w-]+|(examples/[\\w-]+/)?README)\\.md");
+            Pattern.compile("(docs/(?!ARCHITECTURE|typescript)[\\w-]+|(examples/[\\w-]+/)?README)\\.md");
 
     /** On these pages, a single word of inline code is a key, an option or a value, and not a method. */
     private static final Pattern REFERENCE = Pattern.compile("docs/(MONITORING|cli|configuration|http-api)\\.md");

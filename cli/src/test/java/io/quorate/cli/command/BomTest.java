@@ -46,6 +46,7 @@ class BomTest {
                 "docs/hosting.md",
                 "docs/testing.md",
                 "docs/tutorial.md",
+                "docs/typescript.md",
                 "config/deploy/Containerfile",
                 "config/deploy/kubernetes.yaml",
                 "config/deploy/chart/Chart.yaml"));
@@ -53,9 +54,18 @@ class BomTest {
             examples.forEach(example -> files.add("examples/" + example.getFileName() + "/pom.xml"));
         }
         String mention =
-                "(?:quorate[-:]|<quorate.version>|[vV]ersion: |<artifactId>quorate-[\\w-]+</artifactId>\\s*<version>)(\\d+\\.\\d+\\.\\d+(?:-[A-Za-z]+)?)";
+                "(?:quorate[-:]|quorate-client-|<quorate.version>|[vV]ersion: |<artifactId>quorate-[\\w-]+</artifactId>\\s*<version>)(\\d+\\.\\d+\\.\\d+(?:-[A-Za-z]+)?)";
         for (String file : files) {
             assertThat(find(file, mention))
+                    .as(file)
+                    .containsOnly(find("pom.xml", "<quorate.release>(.*?)<").get(0));
+        }
+    }
+
+    @Test
+    void theTypeScriptPackageHasTheVersionOfTheProject() throws IOException {
+        for (String file : List.of("server/typescript/package.json", "server/typescript/package-lock.json")) {
+            assertThat(find(file, "\"@quorate/client\",\\s*\"version\": \"(.*?)\""))
                     .as(file)
                     .containsOnly(find("pom.xml", "<quorate.release>(.*?)<").get(0));
         }

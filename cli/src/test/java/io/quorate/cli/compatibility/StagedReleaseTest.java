@@ -76,7 +76,7 @@ class StagedReleaseTest {
             }
         }
         assertThat(tools.run("sh", "-ec", "cd staged; sha256sum -c SHA256SUMS"))
-                .contains("quorate-" + VERSION + ".tar.gz: OK");
+                .contains("quorate-" + VERSION + ".tar.gz: OK", "quorate-client-" + VERSION + ".tgz: OK");
     }
 
     @Test

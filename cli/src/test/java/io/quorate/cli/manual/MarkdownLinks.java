@@ -46,7 +46,7 @@ final class MarkdownLinks {
         try (Stream<Path> children = Files.list(directory)) {
             for (Path child : children.toList()) {
                 String name = child.getFileName().toString();
-                if (Files.isDirectory(child) && !name.equals("target") && !name.equals(".git")) {
+                if (Files.isDirectory(child) && !name.matches("target|\\.git|node_modules")) {
                     pages.addAll(pagesBelow(child));
                 } else if (name.endsWith(".md")) {
                     pages.add(child);

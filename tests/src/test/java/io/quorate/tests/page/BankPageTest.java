@@ -40,14 +40,16 @@ class BankPageTest {
         Path access = directory.resolve("tls/access.yaml");
         BalancedCluster.run("certs", "init", directory.resolve("tls").toString());
         String withoutToken = Files.readString(access);
-        Files.writeString(access, BalancedCluster.run(tokenCommand()), StandardOpenOption.APPEND);
+        Files.writeString(access, BalancedCluster.run(command("certs token")), StandardOpenOption.APPEND);
+        BalancedCluster.run(command("certs issue"));
         try (ProcessCluster processes = ProcessCluster.open(directory.resolve("nodes"), true);
-                Browser browser = new Browser()) {
+                Browser browser = new Browser("localhost")) {
+            installPackage(processes);
             startNode(processes);
             startNginx(processes);
             call("Open", "{'name': 'zoe', 'cents': 100}");
 
-            browser.open(ports.get(0), "/");
+            browser.open("https://127.0.0.1:" + ports.get(0), "/");
             watch(browser, "wrong");
             browser.awaitText("#status", "refused");
             watch(browser, Files.readString(directory.resolve("page.token")));
@@ -58,7 +60,15 @@ class BankPageTest {
             browser.awaitText("#balance", "35 cents");
             assertThat(browser.texts("#name")).containsExactly(NAME);
             assertThat(browser.texts("img")).isEmpty();
+            assertThat(browser.script("return performance.getEntriesByType('navigation')[0].nextHopProtocol"))
+                    .isEqualTo("h2");
             browser.assertNoOutsideRequestOrError();
+
+            nodes.process(1).pause();
+            browser.awaitText("#status", "Reconnecting");
+            assertThat(browser.texts("#balance")).containsExactly("");
+            nodes.process(1).resume();
+            browser.awaitText("#balance", "35 cents");
 
             nodes.kill(1);
             browser.awaitText("#status", "Reconnecting");
@@ -72,14 +82,21 @@ class BankPageTest {
         }
     }
 
-    private String[] tokenCommand() throws IOException {
-        String line = Files.readAllLines(EXAMPLE.resolve("README.md")).stream()
-                .filter(text -> text.startsWith("./quorate certs token"))
+    /** Returns the README's line that begins like this, for the test's directory. */
+    private String line(String start) throws IOException {
+        return Files.readAllLines(EXAMPLE.resolve("README.md")).stream()
+                .filter(text -> text.startsWith(start))
                 .findAny()
-                .orElseThrow();
-        return line.replaceAll("^./quorate | >>.*", "")
-                .replace("/tmp/qs", directory.toString())
-                .split(" ");
+                .orElseThrow()
+                .replace("/tmp/qs", directory.toString());
+    }
+
+    private String[] command(String start) throws IOException {
+        return line("./quorate " + start).replaceAll("^./quorate | >>.*", "").split(" ");
+    }
+
+    private void installPackage(ProcessCluster processes) throws Exception {
+        Shell.run(processes, "install", Map.of(), "cd ..; " + line(".ci/typescript") + "; " + line("npm install"));
     }
 
     private void startNode(ProcessCluster processes) throws IOException {
@@ -96,11 +113,11 @@ class BankPageTest {
     private void startNginx(ProcessCluster processes) throws IOException, InterruptedException {
         String recipe = Files.readString(EXAMPLE.resolve("web/nginx.conf"))
                 .replace("/tmp/qs", directory.toString())
-                .replace(":8080;", ":" + ports.get(0) + ";");
+                .replace(":8443 ", ":" + ports.get(0) + " ");
         for (int node = 1; node <= 3; node++) {
             recipe = recipe.replace(":710" + node + ";", ":" + ports.get(node) + ";");
         }
-        assertThat(recipe).doesNotContain(":8080;", ":7101;", ":7102;", ":7103;");
+        assertThat(recipe).doesNotContain(":8443 ", ":7101;", ":7102;", ":7103;");
         Path file = Files.writeString(directory.resolve("nginx.conf"), recipe);
         String nginx = Browser.onPath("nginx", "nginx").toString();
         List<String> command = List.of(nginx, "-e", "stderr", "-p", EXAMPLE + "/web", "-c", file.toString());

@@ -86,10 +86,14 @@ final class Browser implements AutoCloseable {
     }
 
     void open(int port, String path) {
+        open("http://127.0.0.1:" + port, path);
+    }
+
+    void open(String site, String path) {
         driver.get("about:blank");
         log("browser");
         log("performance");
-        origin = "http://127.0.0.1:" + port;
+        origin = site;
         driver.get(origin + path);
     }
 
