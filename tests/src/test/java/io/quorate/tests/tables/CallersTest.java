@@ -8,12 +8,15 @@ import io.quorate.statemachine.client.TypedShard.NoResultException;
 import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.tables.Caller;
 import io.quorate.tables.Reads;
+import io.quorate.tables.Refusal;
 import io.quorate.tables.Request;
 import io.quorate.tables.Schema;
 import io.quorate.tables.Table;
 import io.quorate.tables.TableApplication;
 import io.quorate.tables.TableClient;
 import io.quorate.tables.Writes;
+import io.quorate.tests.kit.ApplicationCheck;
+import io.quorate.tests.kit.CommandGenerator;
 import io.quorate.tests.kit.ShardDriver;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.IdempotencyKey;
@@ -45,6 +48,10 @@ class CallersTest {
     record WhoAmI(String room) implements Call<String> {}
 
     record WhoAreWe() implements Call<String> {}
+
+    sealed interface Door<R> extends Request<R> {}
+
+    record Knock(String room) implements Door<Visit> {}
 
     static final Table<VisitKey, Visit> VISITS = Table.of("visits", VisitKey.class, Visit.class);
 
@@ -151,6 +158,33 @@ class CallersTest {
             shard.splitAt("m");
             assertThat(ann.call(new WhoAreWe())).isEqualTo("login|ann{tenant=[acme]}+login|ann{tenant=[acme]}");
         }
+    }
+
+    @Test
+    void theApplicationCheckReachesWhatOnlyAUserMayDo() {
+        Schema random = Schema.builder("rooms", Door.class)
+                .table(VISITS)
+                .command(Knock.class, (it, state) -> {
+                    state.caller().user().orElseThrow(() -> new Refusal("sign in"));
+                    return state.insert(VISITS, new Visit(it.room(), System.nanoTime(), ""));
+                })
+                .build();
+        User ann = User.of("login", "ann").with("tenant", "acme");
+
+        check(random, _ -> random.encode(new Knock("hall"))).check();
+        assertThatThrownBy(check(random, _ -> ApplicationCheck.sentBy(ann, random.encode(new Knock("hall"))))::check)
+                .hasMessageContaining("NOT_DETERMINISTIC");
+        check(SCHEMA, dice -> ApplicationCheck.sentBy(ann, SCHEMA.encode(new Haunt("r" + dice.nextInt(4)))))
+                .queries(dice -> ApplicationCheck.sentBy(
+                        "worker", SCHEMA.encode(new Visitors("r" + dice.nextInt(4)))))
+                .check();
+    }
+
+    private static ApplicationCheck check(Schema schema, CommandGenerator commands) {
+        return ApplicationCheck.of(() -> new TableApplication(schema), commands)
+                .otherJvms(0)
+                .seed(1)
+                .histories(4, 10);
     }
 
     @Test

@@ -1,8 +1,12 @@
 package io.quorate.tests.kit;
 
+import io.quorate.statemachine.access.CallerNames;
+import io.quorate.statemachine.access.User;
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.api.Stable;
+import io.quorate.wal.log.Bytes;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -60,6 +64,16 @@ public final class ApplicationCheck {
      */
     public static ApplicationCheck of(Supplier<? extends Application> application, CommandGenerator commands) {
         return new ApplicationCheck(application, commands);
+    }
+
+    /** Returns a command or a query of tables as a user sends it. A generator returns this in place of the request, which is anonymous. */
+    public static Bytes sentBy(User user, Bytes request) {
+        return sentBy(CallerNames.encode(user), request);
+    }
+
+    /** Does the same for a caller whose token or certificate has this name. */
+    public static Bytes sentBy(String caller, Bytes request) {
+        return CallerQuery.as(Optional.of(caller), request);
     }
 
     /** Asks these too, between the batches and from several threads at once; none are asked by default. */

@@ -1,6 +1,7 @@
 package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.statemachine.store.replica.StoredMigration;
 import io.quorate.topology.ShardId;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -172,17 +174,22 @@ final class HistoryWriter {
 
     private void append(List<Bytes> commands) {
         List<LogRecord> records = new ArrayList<>();
-        for (Bytes command : commands) {
+        for (Bytes named : commands) {
+            Bytes command = CallerQuery.anonymous(named);
+            // A node passes callers on in its own session, as it does for the HTTP API.
+            UnaryOperator<LogRecord> sent =
+                    record -> CallerQuery.callerOf(named).map(record::forwardedFor).orElse(record);
             checked.add(command);
             if (DrivenLeader.objection(leader.replica(), command).isPresent()
                     && !plan.admission().admits(command, leader.applyVersion())) {
                 continue;
             }
             if (random.nextInt(10) < 3) {
-                records.add(LogRecord.sessionless(EntryKind.USER, command));
+                records.add(sent.apply(LogRecord.sessionless(EntryKind.USER, command)));
             } else {
                 long sequence = inSession.size() + 1L;
-                inSession.add(LogRecord.of(EntryKind.USER, WRITER, sequence, Math.max(0, sequence - WINDOW), command));
+                inSession.add(sent.apply(
+                        LogRecord.of(EntryKind.USER, WRITER, sequence, Math.max(0, sequence - WINDOW), command)));
                 records.add(inSession.get(inSession.size() - 1));
             }
             if (!inSession.isEmpty() && random.nextInt(10) == 0) {
