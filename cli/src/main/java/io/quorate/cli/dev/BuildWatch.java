@@ -77,9 +77,10 @@ public final class BuildWatch {
     private boolean isBlocked(DevNode node, Consumer<String> notes) {
         Optional<String> call = node.blockedCall();
         if (call.isPresent() != blocked) {
-            notes.accept(call.map(what -> what + "\nThe JVM cannot stop a thread, so no other build can serve until that"
-                            + " call returns. If it never does, correct the code and restart 'quorate dev'.")
-                    .orElse("the blocked call has returned"));
+            notes.accept(
+                    call.map(what -> what + "\nThe JVM cannot stop a thread, so no other build can serve until that"
+                                    + " call returns. If it never does, correct the code and restart 'quorate dev'.")
+                            .orElse("the blocked call has returned"));
         }
         blocked = call.isPresent();
         return blocked;

@@ -112,7 +112,9 @@ public final class DevNode implements Closeable {
 
     private Build load(BuildFiles files) throws IOException {
         Build build = Build.load(
-                files, directory.resolve("build"), serving.map(Build::looseFiles).orElse(Set.of()));
+                files,
+                directory.resolve("build"),
+                serving.map(Build::looseFiles).orElse(Set.of()));
         Set<String> known = serving.map(Build::absentClasses).orElse(Set.of());
         List<String> absent = build.absentClasses().stream()
                 .filter(name -> !known.contains(name))
@@ -358,8 +360,9 @@ public final class DevNode implements Closeable {
     private Stream<ManagedShard> shards() {
         return host().stream()
                 .flatMap(host -> host.all().stream())
-                .filter(shard ->
-                        serving.orElseThrow().names().contains(shard.descriptor().application()));
+                .filter(shard -> serving.orElseThrow()
+                        .names()
+                        .contains(shard.descriptor().application()));
     }
 
     private void open() throws IOException {

@@ -105,7 +105,9 @@ public final class NodeDaemon implements AutoCloseable {
         }
     }
 
-    private static NodeDaemon startWith(DaemonConfig config, ApplicationJars jars, Periods periods, UnaryOperator<ServerBuilder> further) throws IOException {
+    private static NodeDaemon startWith(
+            DaemonConfig config, ApplicationJars jars, Periods periods, UnaryOperator<ServerBuilder> further)
+            throws IOException {
         NodeBuilder node = nodeBuilder(config, withLedger(jars.catalog()));
         NodeModules.periods(node, periods);
         QuorateServer server = further.apply(serverBuilder(config, node)).start();

@@ -60,14 +60,18 @@ public final class MarkedShop extends TableApplication {
         WRITE_BAD_ROW
     }
 
+    /** The requests. */
     public sealed interface Call<R> extends Request<R> {}
 
     record Fill(String tenant, String name) implements Call<Void> {}
 
+    /** A command that makes a mistake. */
     public record Do(String tenant, Slip slip) implements Call<Long> {}
 
+    /** A query that makes a mistake. */
     public record Ask(String tenant, Slip slip) implements Call<Long> {}
 
+    /** A query of all shards that makes a mistake. */
     public record AskAll(Slip slip) implements Call<Long> {}
 
     /** Its merge fails. */
@@ -79,7 +83,8 @@ public final class MarkedShop extends TableApplication {
     static final Table<CopyKey, Copy> COPIES = Table.of("copies", CopyKey.class, Copy.class);
     static final Index<User> BY_EMAIL = USERS.uniqueIndex("by-email", "tenant", "email");
 
-    public static final Schema SCHEMA = firstVersion().version(2).index(BY_EMAIL).build();
+    public static final Schema SCHEMA =
+            firstVersion().version(2).index(BY_EMAIL).build();
 
     public MarkedShop(boolean indexed) {
         super(indexed ? SCHEMA : firstVersion().build());

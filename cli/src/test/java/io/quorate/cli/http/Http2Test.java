@@ -94,9 +94,11 @@ class Http2Test {
     private void start(long heapBytes, Optional<AccessPolicy> policy) throws IOException {
         AccessControl access = new AccessControl(new NodeId("n1"), policy);
         HttpRoute.Action echo = call -> HttpReply.of(
-                200, "text/plain", Bytes.utf8(call.caller().name() + " " + call.body().length()));
-        HttpRoute.Action watch = _ -> HttpReply.stream("text/plain", stream -> stream.write(Bytes.utf8("a"))
-                .thenRun(() -> streams.add(stream)));
+                200,
+                "text/plain",
+                Bytes.utf8(call.caller().name() + " " + call.body().length()));
+        HttpRoute.Action watch = _ -> HttpReply.stream(
+                "text/plain", stream -> stream.write(Bytes.utf8("a")).thenRun(() -> streams.add(stream)));
         Optional<AccessRole> role = Optional.of(AccessRole.WRITER);
         server = NodeHttpServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -138,8 +140,12 @@ class Http2Test {
     }
 
     private void awaitOpenRequests(long count) {
-        await().pollInterval(Duration.ofMillis(1)).atMost(TIMEOUT)
-                .until(() -> metrics.getGauges().get("quorate_http_open_requests").getValue().equals(count));
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(TIMEOUT)
+                .until(() -> metrics.getGauges()
+                        .get("quorate_http_open_requests")
+                        .getValue()
+                        .equals(count));
     }
 
     @Test
@@ -187,8 +193,8 @@ class Http2Test {
     @Test
     void aBodyOfUnknownLengthCountsAsTheLargest() throws Exception {
         start(4 << 20);
-        HttpRequest.Builder unknown =
-                request("watches/Seats").POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(new byte[1])));
+        HttpRequest.Builder unknown = request("watches/Seats")
+                .POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(new byte[1])));
         List<HttpResponse<InputStream>> watches = new ArrayList<>();
         for (int i = 0; i < 7; i++) {
             watches.add(watch(unknown));

@@ -79,7 +79,8 @@ class AccessFileTest {
                                 () -> AccessFile.read(write("issuers: [" + issuers + "]"), Optional.empty()))
                         .hasMessageContaining(cause));
 
-        assertThat(AccessFile.read(write("issuers: [" + good + "]"), Optional.empty()).issuerOf("i"))
+        assertThat(AccessFile.read(write("issuers: [" + good + "]"), Optional.empty())
+                        .issuerOf("i"))
                 .isPresent();
     }
 

@@ -63,7 +63,8 @@ class ConfigFileTest {
 
     @Test
     void aWrongOriginIsNamedWithItsRightForm() {
-        assertThat(parse(GOOD + "httpOrigins: [https://shop.example.com, 'http://[::1]:*']\n").httpOrigins())
+        assertThat(parse(GOOD + "httpOrigins: [https://shop.example.com, 'http://[::1]:*']\n")
+                        .httpOrigins())
                 .containsExactly("https://shop.example.com", "http://[::1]:*");
         assertThatThrownBy(() -> parse(GOOD + "httpOrigins: [https://shop.example.com/]\n"))
                 .hasMessageContainingAll("'httpOrigins'", "as 'https://shop.example.com'");

@@ -32,8 +32,7 @@ class TrendingServiceTest {
                     "http://127.0.0.1:" + service.getEnvironment().getProperty("local.server.port"));
             http.put().uri("/bookmarks/home").header(USER, "ann").retrieve().toBodilessEntity();
             assertEquals(
-                    "{\"rows\":[{\"owner\":\"login|ann\",\"page\":\"home\"}],\"next\":null}",
-                    bookmarksOf(http, "ann"));
+                    "{\"rows\":[{\"owner\":\"login|ann\",\"page\":\"home\"}],\"next\":null}", bookmarksOf(http, "ann"));
             assertEquals("{\"rows\":[],\"next\":null}", bookmarksOf(http, "bob"));
 
             awaitAnswer(http, "/actuator/health/quorate", "UP");

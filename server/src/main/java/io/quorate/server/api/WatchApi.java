@@ -131,7 +131,8 @@ final class WatchApi {
         private CompletableFuture<HttpReply> finish(JsonCall request, CompletableFuture<Bytes> result) {
             return result.handleAsync(
                     (bytes, failure) -> {
-                        Optional<HttpProblem> refusal = Optional.ofNullable(failure).map(WatchApi::refusal);
+                        Optional<HttpProblem> refusal =
+                                Optional.ofNullable(failure).map(WatchApi::refusal);
                         String event = refusal.map(WatchReading::eventOf)
                                 .orElseGet(() -> EventText.message(request.json(bytes)
                                         .map(text -> "{\"result\":" + text + "}")

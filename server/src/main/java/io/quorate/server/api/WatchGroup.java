@@ -125,7 +125,8 @@ final class WatchGroup {
             WatchStream chosen = reader;
             Hold room = chosen.call().reserve(Math.max(MIN_RESERVATION_BYTES, COPIES * chosen.lastBytes()));
             CompletableFuture<WatchReading> reading = (chosen.lastBytes() == 0 ? withTimeout(room) : room.granted())
-                    .thenComposeAsync(_ -> chosen.api().read(watched), chosen.call().executor());
+                    .thenComposeAsync(
+                            _ -> chosen.api().read(watched), chosen.call().executor());
             long number = ++reads;
             running = Optional.of(new Read(number, room, reading));
             return reading.thenApply(_ -> number);

@@ -178,8 +178,8 @@ final class WatchStream {
         sending = waiting;
         waiting = Optional.empty();
         writing = true;
-        return () -> write(
-                reading.refusal().map(refusal -> eventOf(result, refusal)).orElse(event), needed);
+        return () ->
+                write(reading.refusal().map(refusal -> eventOf(result, refusal)).orElse(event), needed);
     }
 
     private Bytes eventOf(WatchedResult result, HttpProblem refusal) {
@@ -214,14 +214,16 @@ final class WatchStream {
     }
 
     private void scheduleHeartbeat() {
-        WatchGroups.after(HEARTBEAT_NANOS).thenRunAsync(this::beat, groups.senders()).exceptionally(stopped -> {
-            synchronized (groups) {
-                group.ifPresent(own -> own.remove(this));
-                failed(stopped);
-            }
-            send();
-            return null;
-        });
+        WatchGroups.after(HEARTBEAT_NANOS)
+                .thenRunAsync(this::beat, groups.senders())
+                .exceptionally(stopped -> {
+                    synchronized (groups) {
+                        group.ifPresent(own -> own.remove(this));
+                        failed(stopped);
+                    }
+                    send();
+                    return null;
+                });
     }
 
     private void beat() {

@@ -35,8 +35,8 @@ final class WatchedResult {
         this.digest = digest;
         this.patch = patch;
         this.hold = hold;
-        hold.settle(reading.event().length()
-                + patch.map(it -> it.event.length()).orElse(0));
+        hold.settle(
+                reading.event().length() + patch.map(it -> it.event.length()).orElse(0));
     }
 
     Bytes digest() {

@@ -269,7 +269,9 @@ final class Dispatcher {
             long requestBytes =
                     bodyBytes + exchange.request.getHttpURI().getPathQuery().length();
             exchange.releases.add(streams.enter(
-                    call.account(), call.caller().user().isPresent(), StreamPlaces.bytesOf(call.route(), requestBytes)));
+                    call.account(),
+                    call.caller().user().isPresent(),
+                    StreamPlaces.bytesOf(call.route(), requestBytes)));
             return call.readBody();
         }
         LaneQueues queue = queues.get(lane);
@@ -375,7 +377,8 @@ final class Dispatcher {
                         status, "MALFORMED", detail + "; if a key is the cause, send it with encoding=base64url");
         };
         Exchange exchange = new Exchange(request, response);
-        send(exchange, problem(exchange, problem), !shared).whenComplete((sent, failure) -> complete(callback, failure));
+        send(exchange, problem(exchange, problem), !shared)
+                .whenComplete((sent, failure) -> complete(callback, failure));
         return true;
     }
 

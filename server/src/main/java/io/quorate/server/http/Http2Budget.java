@@ -52,10 +52,15 @@ final class Http2Budget {
 
     private static long bytesOf(Request request) {
         long declared = request.getLength();
-        long sum = REQUEST_BYTES + Math.min(Http2Protocol.STREAM_WINDOW_BYTES, declared < 0 ? Long.MAX_VALUE : declared);
+        long sum =
+                REQUEST_BYTES + Math.min(Http2Protocol.STREAM_WINDOW_BYTES, declared < 0 ? Long.MAX_VALUE : declared);
         for (HttpField field : request.getHeaders()) {
-            sum += FIELD_BYTES + field.getName().length() + Objects.requireNonNullElse(field.getValue(), "").length();
+            sum += FIELD_BYTES
+                    + field.getName().length()
+                    + Objects.requireNonNullElse(field.getValue(), "").length();
         }
-        return sum + Objects.requireNonNullElse(request.getHttpURI().getPathQuery(), "").length();
+        return sum
+                + Objects.requireNonNullElse(request.getHttpURI().getPathQuery(), "")
+                        .length();
     }
 }

@@ -123,7 +123,8 @@ public final class HttpCall {
     /** Returns a problem without the stored values that the caller may not read now. Any thread may call this. */
     public HttpProblem shown(HttpProblem problem) {
         return problem.shownTo(
-                guard.asReaderOfData(currentIdentity.get().caller()), guard.access().disclosure());
+                guard.asReaderOfData(currentIdentity.get().caller()),
+                guard.access().disclosure());
     }
 
     /** Does the same for the messages in a reply. The lanes that carry data have none, and their values stay as they are. */

@@ -33,9 +33,7 @@ final class HttpVersions {
 
     /** Returns whether a body of any length may follow. {@link Http2Protocol} gives the length 0 to a request without a body. */
     static boolean hasUndeclaredBody(Request request) {
-        return isHttp2(request)
-                ? request.getLength() < 0
-                : request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
+        return isHttp2(request) ? request.getLength() < 0 : request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
     }
 
     /** Tells the client to send no further request on this connection. Those that it has sent are still answered. */

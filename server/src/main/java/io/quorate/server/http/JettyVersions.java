@@ -19,8 +19,12 @@ final class JettyVersions {
     static void limitResets(AbstractHTTP2ServerConnectionFactory http2, int perSecond) {
         Object limit = new org.eclipse.jetty.http2.WindowRateControl.Factory(perSecond);
         try {
-            Class<?> type = AbstractHTTP2ServerConnectionFactory.class.getMethod("getRateControlFactory").getReturnType();
-            AbstractHTTP2ServerConnectionFactory.class.getMethod("setRateControlFactory", type).invoke(http2, limit);
+            Class<?> type = AbstractHTTP2ServerConnectionFactory.class
+                    .getMethod("getRateControlFactory")
+                    .getReturnType();
+            AbstractHTTP2ServerConnectionFactory.class
+                    .getMethod("setRateControlFactory", type)
+                    .invoke(http2, limit);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this version of Jetty has no limit for the resets of HTTP/2", e);
         }

@@ -54,8 +54,8 @@ public final class ListedOrigins {
      */
     public static String check(String origin) {
         if (origin.equals("*") || origin.equalsIgnoreCase("null")) {
-            throw new IllegalArgumentException(
-                    "'" + origin + "' would let any site call the node; list each origin, as in https://shop.example.com");
+            throw new IllegalArgumentException("'" + origin
+                    + "' would let any site call the node; list each origin, as in https://shop.example.com");
         }
         Matcher parts = ORIGIN.matcher(origin.toLowerCase(Locale.ROOT));
         if (!parts.matches()) {

@@ -60,7 +60,12 @@ public final class NodeHttpServer implements AutoCloseable {
     private final Dispatcher dispatcher;
     private final HttpCallers callers;
 
-    private NodeHttpServer(Server server, InetSocketAddress address, AcceptedRequests accepted, Dispatcher dispatcher, HttpCallers callers) {
+    private NodeHttpServer(
+            Server server,
+            InetSocketAddress address,
+            AcceptedRequests accepted,
+            Dispatcher dispatcher,
+            HttpCallers callers) {
         this.callers = callers;
         this.dispatcher = dispatcher;
         this.accepted = accepted;
@@ -149,7 +154,11 @@ public final class NodeHttpServer implements AutoCloseable {
                     e);
         }
         return new NodeHttpServer(
-                server, new InetSocketAddress(address.getAddress(), connector.getLocalPort()), accepted, dispatcher, callers);
+                server,
+                new InetSocketAddress(address.getAddress(), connector.getLocalPort()),
+                accepted,
+                dispatcher,
+                callers);
     }
 
     /** Begins to accept the users of the policy's issuers, and keeps copies of their keys in a directory. */

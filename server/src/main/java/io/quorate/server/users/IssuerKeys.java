@@ -2,9 +2,9 @@ package io.quorate.server.users;
 
 import com.nimbusds.jose.jwk.JWKSet;
 import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.io.TextInput;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Sha256;
-import io.quorate.wal.io.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -108,9 +108,10 @@ final class IssuerKeys {
 
     private void read() {
         try {
-            use(isFile()
-                    ? readFile(Path.of(address))
-                    : JWKSet.load(address.toURL(), TIMEOUT_MILLIS, TIMEOUT_MILLIS, MAX_BYTES));
+            use(
+                    isFile()
+                            ? readFile(Path.of(address))
+                            : JWKSet.load(address.toURL(), TIMEOUT_MILLIS, TIMEOUT_MILLIS, MAX_BYTES));
             failure.ifPresent(_ -> log.info("the keys at {} can be read again", address));
             failure = Optional.empty();
         } catch (IOException | ParseException | RuntimeException e) {

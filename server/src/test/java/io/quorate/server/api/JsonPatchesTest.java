@@ -23,8 +23,8 @@ class JsonPatchesTest {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     /** The long ones make patches of parts worthwhile. */
-    private static final List<String> TEXTS =
-            List.of("", "0", "-", "a/b", "~1", "\"", "\\", "\\\"],{:", "\n\u00e9\u2028", "x".repeat(200), "y".repeat(300));
+    private static final List<String> TEXTS = List.of(
+            "", "0", "-", "a/b", "~1", "\"", "\\", "\\\"],{:", "\n\u00e9\u2028", "x".repeat(200), "y".repeat(300));
 
     private static Optional<String> patch(Object before, Object after) {
         return JsonPatches.between(Bytes.utf8(before.toString()), Bytes.utf8(after.toString()));
@@ -126,7 +126,8 @@ class JsonPatchesTest {
         after.remove(3);
 
         assertThat(Json.MAPPER.readTree(patch(array(before), array(after)).orElseThrow()))
-                .extracting(step -> step.get("op").asString() + " " + step.get("path").asString())
+                .extracting(step ->
+                        step.get("op").asString() + " " + step.get("path").asString())
                 .containsExactly("remove /3", "remove /99", "add /19999", "add /40000", "replace /49990/sold");
 
         Collections.reverse(after);

@@ -48,7 +48,8 @@ class CrossOriginTest {
                 Optional.empty(),
                 () -> access,
                 List.of(
-                        new HttpRoute("POST", "/api/v1/shards/{shard}/commands/{request}", role, Lane.KEYS, Set.of(), action),
+                        new HttpRoute(
+                                "POST", "/api/v1/shards/{shard}/commands/{request}", role, Lane.KEYS, Set.of(), action),
                         new HttpRoute("GET", "/api/v1/shards/{shard}/keys", role, Lane.KEYS, Set.of(), action),
                         new HttpRoute("DELETE", "/api/v1/shards/{shard}", role, Lane.ADMIN, Set.of(), action),
                         new HttpRoute("GET", "/api/v1/shards", role, Lane.STATUS, Set.of(), action),
@@ -146,7 +147,8 @@ class CrossOriginTest {
 
     @Test
     void anOriginMustBeWrittenAsABrowserSendsIt() {
-        assertThat(ListedOrigins.LOCALHOST).allMatch(origin -> ListedOrigins.check(origin).equals(origin));
+        assertThat(ListedOrigins.LOCALHOST)
+                .allMatch(origin -> ListedOrigins.check(origin).equals(origin));
         assertThat(ListedOrigins.check("https://shop.example.com:80")).isEqualTo("https://shop.example.com:80");
         Map.of(
                         "*", "any site",

@@ -8,7 +8,6 @@ import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -12,7 +12,9 @@ class StreamPlacesTest {
     private static final int SMALL = 13 << 10;
 
     private static List<Runnable> open(StreamPlaces places, String caller, int streams, int bytes) {
-        return Stream.generate(() -> places.enter(caller, false, bytes)).limit(streams).toList();
+        return Stream.generate(() -> places.enter(caller, false, bytes))
+                .limit(streams)
+                .toList();
     }
 
     @Test

@@ -121,7 +121,10 @@ class HttpCallersTest {
     }
 
     private Issuer issuer() {
-        return issuer("login", ISS, URI.create("http://127.0.0.1:" + provider.getAddress().getPort() + "/jwks"));
+        return issuer(
+                "login",
+                ISS,
+                URI.create("http://127.0.0.1:" + provider.getAddress().getPort() + "/jwks"));
     }
 
     private static Issuer issuer(String name, String iss, URI keys) {
@@ -276,8 +279,7 @@ class HttpCallersTest {
                 sign(
                         header(JWSAlgorithm.RS256, weak),
                         claims(),
-                        new RSASSASigner(
-                                weak.toPrivateKey(), Set.of(AllowWeakRSAKey.getInstance()))),
+                        new RSASSASigner(weak.toPrivateKey(), Set.of(AllowWeakRSAKey.getInstance()))),
                 "fewer than 2048 bits");
         assertInvalid(
                 sign(header(JWSAlgorithm.ES256, key).type(new JOSEObjectType("logout+jwt")), claims(), signer),
@@ -297,7 +299,8 @@ class HttpCallersTest {
         KeyPair edwards = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
         byte[] encoded = edwards.getPublic().getEncoded();
         Base64URL point = Base64URL.encode(Arrays.copyOfRange(encoded, encoded.length - 32, encoded.length));
-        OctetKeyPair okp = new OctetKeyPair.Builder(Curve.Ed25519, point).keyID("ed").build();
+        OctetKeyPair okp =
+                new OctetKeyPair.Builder(Curve.Ed25519, point).keyID("ed").build();
         publish(rsa, okp);
         byte[] input = new SignedJWT(header(JWSAlgorithm.EdDSA, okp).build(), claims().build()).getSigningInput();
         Signature signature = Signature.getInstance("Ed25519");
@@ -385,7 +388,8 @@ class HttpCallersTest {
         assertInvalid(brief, "expired");
 
         access.update(policyOf(issuer().permitting(commands("Gift"))));
-        assertThat(lasting.get().caller().may(Permission.command("Gift"), ROUTE)).isTrue();
+        assertThat(lasting.get().caller().may(Permission.command("Gift"), ROUTE))
+                .isTrue();
         access.update(policyOf());
         assertRefused(lasting, false, "issuer ('iss')");
     }
@@ -399,7 +403,8 @@ class HttpCallersTest {
         assertInvalid("dev:login|ann", "only 'quorate dev'");
 
         callers = node(open, true);
-        assertThat(accepted("dev:login|zo%C3%AB+1;tenant=a%3Bb;groups=x;groups=y").user())
+        assertThat(accepted("dev:login|zo%C3%AB+1;tenant=a%3Bb;groups=x;groups=y")
+                        .user())
                 .contains(User.of("login", "zoë+1").with("tenant", "a;b").with("groups", "x", "y"));
         assertThat(CallerNames.of(accepted("dev:worker"))).contains("worker");
         assertInvalid("dev:worker;tenant=a", "only a user has claims");

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  * @param <R> the row
  */
 @Stable
-public record Page<R>(List<R> rows, Optional<String> next, @JsonIgnore Bytes order) {
+public record Page<R>(
+        List<R> rows, Optional<String> next, @JsonIgnore Bytes order) {
     private record Placed<R>(Bytes position, R row) {}
 
     public Page {

@@ -75,11 +75,11 @@ class SelfFormingClusterTest {
 
     @Test
     void aRouteIsOpenedAlthoughTheClusterFormsLaterThanARequestWaits() throws IOException {
-        IntFunction<NodeBuilder> builders = node -> QuorateNode.builder(
-                        "n" + node, addresses.get(node), directory.resolve("routed-" + node))
-                .bootstrap(addresses.subList(0, 2))
-                .initialShard(KEPT.value(), "kv")
-                .initialRoute("all", new HashRing(List.of(KEPT)));
+        IntFunction<NodeBuilder> builders =
+                node -> QuorateNode.builder("n" + node, addresses.get(node), directory.resolve("routed-" + node))
+                        .bootstrap(addresses.subList(0, 2))
+                        .initialShard(KEPT.value(), "kv")
+                        .initialRoute("all", new HashRing(List.of(KEPT)));
         start(0, builders.apply(0));
         QuorateClient client = nodes.get(0).client();
         CompletableFuture<Router> route = CompletableFuture.supplyAsync(() -> Router.open(client, "all"));

@@ -64,7 +64,8 @@ final class BalancedCluster {
                 .version(HttpClient.Version.HTTP_1_1)
                 .sslContext(trusting(tls.resolve("ca.crt")))
                 .build();
-        nodes = new NodeProcesses(processes, 3, JVM, "memory: 32MiB\nhttpHosts: [" + Balancer.HOST + "]\nhttpOrigins: [" + PAGE + "]\n");
+        nodes = new NodeProcesses(
+                processes, 3, JVM, "memory: 32MiB\nhttpHosts: [" + Balancer.HOST + "]\nhttpOrigins: [" + PAGE + "]\n");
         nginx = Balancer.nginx(processes, tls, httpPorts);
         haproxy = Balancer.haproxy(processes, tls, httpPorts);
     }

@@ -68,12 +68,18 @@ class TypeScriptClientTest {
                 .map(port -> "https://127.0.0.1:" + port)
                 .collect(Collectors.joining(","));
         environment = Map.of(
-                "WORK", directory.resolve("package").toString(),
-                "NODES", urls,
-                "PAGE", PAGE,
-                "ISSUER", ISSUER,
-                "TOKEN", Files.readString(token).strip(),
-                "NODE_EXTRA_CA_CERTS", tls.resolve("ca.crt").toString());
+                "WORK",
+                directory.resolve("package").toString(),
+                "NODES",
+                urls,
+                "PAGE",
+                PAGE,
+                "ISSUER",
+                ISSUER,
+                "TOKEN",
+                Files.readString(token).strip(),
+                "NODE_EXTRA_CA_CERTS",
+                tls.resolve("ca.crt").toString());
         processes = ProcessCluster.open(directory.resolve("nodes"), true);
         Shell.run(processes, "build", Map.of("WORK", environment.get("WORK")), "../.ci/typescript copy \"$WORK\"");
         Shell.start(processes, "sites", environment, "exec node \"$WORK/test/cluster/sites.js\"")
@@ -154,7 +160,8 @@ class TypeScriptClientTest {
             users.forEach((_, browser) -> awaitWatches(browser, "live:"));
             users.forEach((_, browser) -> browser.script("addToEach('before')"));
             users.forEach((name, browser) -> awaitWatches(browser, "live: login|" + name + " before"));
-            users.forEach((_, browser) -> assertThat(browser.texts(".interrupted")).isEmpty());
+            users.forEach(
+                    (_, browser) -> assertThat(browser.texts(".interrupted")).isEmpty());
 
             nodes.kill(1);
             users.forEach((_, browser) -> browser.script("addToEach('after')"));

@@ -175,8 +175,7 @@ class CallersTest {
         assertThatThrownBy(check(random, _ -> ApplicationCheck.sentBy(ann, random.encode(new Knock("hall"))))::check)
                 .hasMessageContaining("NOT_DETERMINISTIC");
         check(SCHEMA, dice -> ApplicationCheck.sentBy(ann, SCHEMA.encode(new Haunt("r" + dice.nextInt(4)))))
-                .queries(dice -> ApplicationCheck.sentBy(
-                        "worker", SCHEMA.encode(new Visitors("r" + dice.nextInt(4)))))
+                .queries(dice -> ApplicationCheck.sentBy("worker", SCHEMA.encode(new Visitors("r" + dice.nextInt(4)))))
                 .check();
     }
 

@@ -67,8 +67,8 @@ class SchemaEditsTest {
 
             shard.restart(editable(schema(ITEMS).index(BY_COLOUR).outbox(Outbox.of("news", Id.class))));
             assertThatThrownBy(() -> shop.call(new Red()))
-                    .isInstanceOfSatisfying(Refusal.class, it -> assertThat(it.code())
-                            .contains(Refusal.INDEX_NOT_READY));
+                    .isInstanceOfSatisfying(
+                            Refusal.class, it -> assertThat(it.code()).contains(Refusal.INDEX_NOT_READY));
             assertThat(shard.apply(SchemaEdits.adoption()).refused()).isFalse();
             assertThat(shop.call(new Red())).isEqualTo(3);
 

@@ -117,7 +117,8 @@ class EndUsersTest {
         credentials = TrialCredentials.make(directory.resolve("tls"), "n1,n2,n3");
         Files.writeString(credentials.file("login.jwks.json"), new JWKSet(key).toString());
         credentials.setPolicy(credentials.policy() + ISSUERS);
-        nodes = LocalCluster.daemons(directory, _ -> new TableApplication(SCHEMA)).withHttp();
+        nodes = LocalCluster.daemons(directory, _ -> new TableApplication(SCHEMA))
+                .withHttp();
         for (int node = 1; node <= 3; node++) {
             nodes.start(node, credentials.settings("n" + node));
         }
@@ -128,7 +129,8 @@ class EndUsersTest {
                 + Files.writeString(directory.resolve("route.yaml"), "routes: {carts: {hash: [a, b]}}")
                 + " --yes");
         browser = HttpClient.newBuilder()
-                .sslContext(TlsMaterial.load(credentials.certificate("operator")).context())
+                .sslContext(
+                        TlsMaterial.load(credentials.certificate("operator")).context())
                 .build();
     }
 
@@ -232,7 +234,8 @@ class EndUsersTest {
         User kim = User.of("login", "kim").with("tenant", "acme");
         IdempotencyKey once = new IdempotencyKey("cart-e");
         for (String node : List.of("n1", "n2", "n3")) {
-            TableClient tables = TableClient.of(SCHEMA, Router.open(nodes.node(node).client(), "carts"))
+            TableClient tables = TableClient.of(
+                            SCHEMA, Router.open(nodes.node(node).client(), "carts"))
                     .as(kim);
             tables.call(new Add("e"), once);
             assertThat(tables.callAsync(new Mine("e")).join()).containsExactly("login|kim@acme");
@@ -258,10 +261,12 @@ class EndUsersTest {
 
     @Test
     void nodesWithoutAPolicyPassTheirProgramsUserToTheLeader(@TempDir Path elsewhere) throws IOException {
-        try (LocalCluster open = LocalCluster.daemons(elsewhere, _ -> new TableApplication(SCHEMA)).init(2)) {
+        try (LocalCluster open = LocalCluster.daemons(elsewhere, _ -> new TableApplication(SCHEMA))
+                .init(2)) {
             open.run("shards create s --application carts --replicas 2");
             for (String node : List.of("n1", "n2")) {
-                TableClient tables = TableClient.of(SCHEMA, open.node(node).client().shard(new ShardId("s")))
+                TableClient tables = TableClient.of(
+                                SCHEMA, open.node(node).client().shard(new ShardId("s")))
                         .as(User.of("app", node));
                 tables.call(new Add("e"));
                 assertThat(tables.call(new Mine("e"))).containsExactly("app|" + node + "@none");

@@ -114,9 +114,11 @@ class SharedWatchesTest {
                 yield "still standing";
             }
             case "trespass" ->
-                "" + IntStream.range(0, 32)
-                        .filter(i -> state.get(SIGNS, new Key("secret" + i)).isPresent())
-                        .count();
+                ""
+                        + IntStream.range(0, 32)
+                                .filter(i ->
+                                        state.get(SIGNS, new Key("secret" + i)).isPresent())
+                                .count();
             default -> text;
         };
     }
@@ -147,7 +149,8 @@ class SharedWatchesTest {
         }
         painter = TableClient.of(SCHEMA, Router.open(nodes.node("n1").client(), "signs"));
         browser = HttpClient.newBuilder()
-                .sslContext(TlsMaterial.load(credentials.certificate("operator")).context())
+                .sslContext(
+                        TlsMaterial.load(credentials.certificate("operator")).context())
                 .build();
     }
 
@@ -272,8 +275,7 @@ class SharedWatchesTest {
             paint(query, "open");
             assertAllSee(List.copyOf(watchers.values()), "open");
             paint(query, "refuse");
-            watchers.forEach(
-                    (who, watcher) -> assertThat(watcher.next()).contains("event: refusal", "not for " + who));
+            watchers.forEach((who, watcher) -> assertThat(watcher.next()).contains("event: refusal", "not for " + who));
         }
     }
 

@@ -179,7 +179,9 @@ public final class ArchivedShard implements RestoreSource<ArchivedShard.Outcome>
 
     @Override
     public String describe(IOException failure) {
-        return textOf(failure, "is not complete, and takes no writes: repeat this with --resume, or remove it. If its source is damaged, restore to an earlier point, or from another copy");
+        return textOf(
+                failure,
+                "is not complete, and takes no writes: repeat this with --resume, or remove it. If its source is damaged, restore to an earlier point, or from another copy");
     }
 
     private BackupException brokeOff(Exception cause, String state) {

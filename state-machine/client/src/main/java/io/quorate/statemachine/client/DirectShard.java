@@ -64,7 +64,8 @@ record DirectShard(ShardHandle shard, AppendConditions conditions, AppendOrder o
     @Override
     public CompletableFuture<QueryResult> query(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
-        return shard.ask(conditions.named(query), Optional.of(consistency), preference, timeout, new CompletableFuture<>());
+        return shard.ask(
+                conditions.named(query), Optional.of(consistency), preference, timeout, new CompletableFuture<>());
     }
 
     @Override

@@ -23,8 +23,8 @@ final class DriverTrims {
             throw new IllegalArgumentException("the route sends no key to shard " + shard.shard() + ": " + route);
         }
         if (!shard.leader().canTrim()) {
-            throw new IllegalStateException("the application has no trim at apply version " + shard.applyVersion()
-                    + "; see trimsSinceVersion");
+            throw new IllegalStateException(
+                    "the application has no trim at apply version " + shard.applyVersion() + "; see trimsSinceVersion");
         }
         trimFrom(shard, shard.leader().assignment(operation, route));
     }

@@ -177,8 +177,8 @@ final class HistoryWriter {
         for (Bytes named : commands) {
             Bytes command = CallerQuery.anonymous(named);
             // A node passes callers on in its own session, as it does for the HTTP API.
-            UnaryOperator<LogRecord> sent =
-                    record -> CallerQuery.callerOf(named).map(record::forwardedFor).orElse(record);
+            UnaryOperator<LogRecord> sent = record ->
+                    CallerQuery.callerOf(named).map(record::forwardedFor).orElse(record);
             checked.add(command);
             if (DrivenLeader.objection(leader.replica(), command).isPresent()
                     && !plan.admission().admits(command, leader.applyVersion())) {

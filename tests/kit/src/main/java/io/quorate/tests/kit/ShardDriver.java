@@ -441,7 +441,8 @@ public final class ShardDriver implements AutoCloseable {
             throw new IllegalStateException("the driver of shard " + shard() + " is closed");
         }
         if (split) {
-            throw new IllegalStateException("shard " + shard() + " was split; use route() or the drivers of its halves");
+            throw new IllegalStateException(
+                    "shard " + shard() + " was split; use route() or the drivers of its halves");
         }
     }
 

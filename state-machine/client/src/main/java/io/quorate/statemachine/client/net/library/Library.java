@@ -106,8 +106,8 @@ public enum Library {
     Optional<String> refusal() {
         return REFUSALS.computeIfAbsent(this, unchecked -> {
             Map<String, String> versions = new TreeMap<>();
-            classes.forEach((artifact, type) ->
-                    JarVersions.of(groupOf(artifact), artifact, type).ifPresent(version -> versions.put(artifact, version)));
+            classes.forEach((artifact, type) -> JarVersions.of(groupOf(artifact), artifact, type)
+                    .ifPresent(version -> versions.put(artifact, version)));
             Optional<String> annotations = this == JACKSON
                     ? JarVersions.of(ANNOTATIONS_GROUP, ANNOTATIONS, "com.fasterxml.jackson.annotation.JsonProperty")
                     : Optional.empty();
@@ -132,11 +132,12 @@ public enum Library {
         // Jetty's HTTP/2 uses internals of its server, which change between patch releases.
         return new TreeMap<>(versions)
                 .entrySet().stream()
-                        .filter(jar -> versions.containsKey(main) && jar.getKey().startsWith(HTTP2))
+                        .filter(jar ->
+                                versions.containsKey(main) && jar.getKey().startsWith(HTTP2))
                         .filter(jar -> isOlder(jar.getValue(), leading, 3) || isOlder(leading, jar.getValue(), 3))
                         .findFirst()
-                        .map(jar -> found(jar) + main + " " + leading + " needs it in the same version; import "
-                                + group + ":jetty-bom in your build");
+                        .map(jar -> found(jar) + main + " " + leading + " needs it in the same version; import " + group
+                                + ":jetty-bom in your build");
     }
 
     private String found(Map.Entry<String, String> jar) {
