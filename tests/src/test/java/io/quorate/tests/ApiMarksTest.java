@@ -132,6 +132,7 @@ class ApiMarksTest {
                         .map(JavaClass::getSimpleName)
                         .distinct())
                 .containsOnly(
+                        "CallerNames",
                         "CallerQuery",
                         "CursorKeySource",
                         "Inspectable",

@@ -7,7 +7,7 @@ import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.route.Router;
 import io.quorate.tables.TableClient;
 import io.quorate.topology.ShardId;
-import io.quorate.topology.route.HashRing;
+import io.quorate.topology.route.KeyRanges;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +42,7 @@ public class TrendingService {
         ShardId first = new ShardId("bookmarks-1");
         node.application(Bookmarks::new)
                 .initialShard(first.value(), Bookmarks.NAME)
-                .initialRoute(Bookmarks.NAME, new HashRing(List.of(first)));
+                .initialRoute(Bookmarks.NAME, new KeyRanges(List.of(new KeyRanges.Range("", "", first))));
         return QuorateServer.builder(node).failover().start();
     }
 

@@ -11,26 +11,26 @@ final class CheckedTokens {
     private static final int VALUE_BYTES = 96;
 
     private final long maxBytes;
-    private final SequencedMap<Bytes, Verdict.Valid> byDigest = new LinkedHashMap<>(16, 0.75f, true);
+    private final SequencedMap<Bytes, TokenVerdict.Valid> byDigest = new LinkedHashMap<>(16, 0.75f, true);
     private long bytes;
 
     CheckedTokens(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
-    synchronized Optional<Verdict.Valid> find(Bytes digest) {
+    synchronized Optional<TokenVerdict.Valid> find(Bytes digest) {
         return Optional.ofNullable(byDigest.get(digest));
     }
 
-    synchronized void add(Bytes digest, Verdict.Valid token) {
-        Verdict.Valid replaced = byDigest.put(digest, token);
+    synchronized void add(Bytes digest, TokenVerdict.Valid token) {
+        TokenVerdict.Valid replaced = byDigest.put(digest, token);
         bytes += bytesOf(token) - (replaced == null ? 0 : bytesOf(replaced));
         while (bytes > maxBytes) {
             bytes -= bytesOf(byDigest.pollFirstEntry().getValue());
         }
     }
 
-    private static long bytesOf(Verdict.Valid token) {
+    private static long bytesOf(TokenVerdict.Valid token) {
         return ENTRY_BYTES
                 + 2L * token.caller().name().length()
                 + token.caller().user().orElseThrow().claims().values().stream()

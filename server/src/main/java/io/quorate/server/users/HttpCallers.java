@@ -140,7 +140,7 @@ public final class HttpCallers {
         }
         return CompletableFuture.supplyAsync(user::check, executor)
                 .whenComplete((_, _) -> checks.release())
-                .thenCompose(verdict -> verdict instanceof Verdict.Unverified unverified
+                .thenCompose(verdict -> verdict instanceof TokenVerdict.Unverified unverified
                         ? checkWithNewKeys(user, unverified.source())
                         : settle(user, verdict));
     }
@@ -157,21 +157,21 @@ public final class HttpCallers {
         return read.orTimeout(WAIT_SECONDS, TimeUnit.SECONDS)
                 .thenApplyAsync(_ -> user.check(), executor)
                 .whenComplete((_, _) -> waitsForKeys.release())
-                .thenCompose(verdict -> verdict instanceof Verdict.Unverified && source.isFailing()
+                .thenCompose(verdict -> verdict instanceof TokenVerdict.Unverified && source.isFailing()
                         ? fixed(unread)
                         : settle(user, verdict))
                 .exceptionallyCompose(_ -> fixed(unread));
     }
 
-    private CompletableFuture<Supplier<Identity>> settle(UserToken user, Verdict verdict) {
-        return verdict instanceof Verdict.Valid ? CompletableFuture.completedFuture(user) : fixed(identityOf(verdict));
+    private CompletableFuture<Supplier<Identity>> settle(UserToken user, TokenVerdict verdict) {
+        return verdict instanceof TokenVerdict.Valid ? CompletableFuture.completedFuture(user) : fixed(identityOf(verdict));
     }
 
-    private Identity identityOf(Verdict verdict) {
+    private Identity identityOf(TokenVerdict verdict) {
         return switch (verdict) {
-            case Verdict.Invalid(String reason) -> Identity.invalid(reason);
-            case Verdict.Unverified unverified -> Identity.invalid(unverified.reason());
-            case Verdict.Valid valid ->
+            case TokenVerdict.Invalid(String reason) -> Identity.invalid(reason);
+            case TokenVerdict.Unverified unverified -> Identity.invalid(unverified.reason());
+            case TokenVerdict.Valid valid ->
                 TokenCheck.flawOfExpiry(valid.expiry(), clock.instant())
                         .map(Identity::invalid)
                         .orElseGet(() -> Identity.of(valid.caller()));
@@ -182,7 +182,7 @@ public final class HttpCallers {
     private final class UserToken implements Supplier<Identity> {
         private final String token;
         private final Bytes digest;
-        private volatile Optional<Verdict.Valid> last;
+        private volatile Optional<TokenVerdict.Valid> last;
 
         UserToken(String token) {
             this.token = token;
@@ -195,13 +195,13 @@ public final class HttpCallers {
         }
 
         /** Another request may have checked the same token in the meantime. */
-        Verdict check() {
+        TokenVerdict check() {
             AccessPolicy policy = access.get().policy().orElseThrow();
-            Optional<Verdict.Valid> shared = checked.find(digest).filter(valid -> valid.restsOn(policy));
-            Verdict verdict = shared.isPresent()
+            Optional<TokenVerdict.Valid> shared = checked.find(digest).filter(valid -> valid.restsOn(policy));
+            TokenVerdict verdict = shared.isPresent()
                     ? shared.get()
                     : TokenCheck.of(token, policy, HttpCallers.this::keysOf, clock.instant());
-            if (verdict instanceof Verdict.Valid valid) {
+            if (verdict instanceof TokenVerdict.Valid valid) {
                 checked.add(digest, valid);
                 last = Optional.of(valid);
             }

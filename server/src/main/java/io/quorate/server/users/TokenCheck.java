@@ -54,46 +54,46 @@ final class TokenCheck {
 
     private TokenCheck() {}
 
-    static Verdict of(String token, AccessPolicy policy, Function<Issuer, IssuerKeys> keys, Instant now) {
+    static TokenVerdict of(String token, AccessPolicy policy, Function<Issuer, IssuerKeys> keys, Instant now) {
         try {
             JWT parsed = JWTParser.parse(token);
             if (!(parsed instanceof SignedJWT signed)
                     || !ALGORITHMS.contains(signed.getHeader().getAlgorithm())) {
-                return new Verdict.Invalid("the token's algorithm is not one of " + ALGORITHMS);
+                return new TokenVerdict.Invalid("the token's algorithm is not one of " + ALGORITHMS);
             }
             JWTClaimsSet claims = signed.getJWTClaimsSet();
             Optional<Issuer> issuer = Optional.ofNullable(claims.getIssuer()).flatMap(policy::issuerOf);
             if (issuer.isEmpty()) {
-                return new Verdict.Invalid("the token's issuer ('iss') is not in the node's access policy");
+                return new TokenVerdict.Invalid("the token's issuer ('iss') is not in the node's access policy");
             }
             IssuerKeys source = keys.apply(issuer.get());
             JWKSet known = source.known();
             Optional<String> unverified = flawOfSignature(signed, known);
             if (unverified.isPresent()) {
-                return new Verdict.Unverified(source, unverified.get());
+                return new TokenVerdict.Unverified(source, unverified.get());
             }
             Optional<String> flaw =
                     flawOfPurpose(signed.getHeader(), claims, issuer.get()).or(() -> flawOfTimes(claims, now));
             if (flaw.isPresent()) {
-                return new Verdict.Invalid(flaw.get());
+                return new TokenVerdict.Invalid(flaw.get());
             }
             return valid(claims, issuer.get(), policy, source, known);
         } catch (ParseException | RuntimeException malformed) { // The parser lets some of its helpers' exceptions out.
-            return new Verdict.Invalid("the token is neither a known one nor a well-formed JSON Web Token");
+            return new TokenVerdict.Invalid("the token is neither a known one nor a well-formed JSON Web Token");
         }
     }
 
-    private static Verdict valid(
+    private static TokenVerdict valid(
             JWTClaimsSet claims, Issuer issuer, AccessPolicy policy, IssuerKeys source, JWKSet known) {
         try {
-            return new Verdict.Valid(
+            return new TokenVerdict.Valid(
                     issuer.callerOf(claims.getSubject(), claim -> valuesOf(claims, claim)),
                     claims.getExpirationTime().toInstant(),
                     policy,
                     source,
                     known);
         } catch (IllegalArgumentException e) {
-            return new Verdict.Invalid("the token names no valid user: " + e.getMessage());
+            return new TokenVerdict.Invalid("the token names no valid user: " + e.getMessage());
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorate.tables;
 import io.quorate.statemachine.access.CallerNames;
 import io.quorate.statemachine.access.User;
 import io.quorate.topology.api.Stable;
+import io.quorate.wal.log.CallerText;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -33,14 +34,14 @@ public final class Caller {
     private Caller(Source source, Optional<String> logged) {
         this.source = source;
         this.logged = logged;
-        this.name = source == Source.USER ? logged.map(CallerNames::withoutClaims) : logged;
+        this.name = source == Source.USER ? logged.map(CallerText::withoutClaims) : logged;
     }
 
     /** @param mayBeUser false for a command from below feature level 14, whose caller is a name whatever it looks like */
     static Caller client(Optional<String> logged, boolean mayBeUser) {
         return logged.isEmpty()
                 ? ANONYMOUS
-                : new Caller(mayBeUser && CallerNames.isUser(logged.get()) ? Source.USER : Source.CLIENT, logged);
+                : new Caller(mayBeUser && CallerText.isUser(logged.get()) ? Source.USER : Source.CLIENT, logged);
     }
 
     /**

@@ -30,6 +30,7 @@ import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriterId;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -179,6 +180,16 @@ class CallerApplyTest {
                         "00000000000000070000000000000004ca978112ca1bbdcafac231b39a23dc4da510946431bf99de81c9267a6e9db1dc0d");
         assertThat(record.calledBy(ANN).calledBy(Optional.empty())).isEqualTo(record);
         assertThat(record.calledBy(Optional.empty())).isSameAs(record);
+    }
+
+    @Test
+    void aCallersKeyKeepsItsStoredDigest() {
+        raise(VersionSupport.USERS);
+        apply(KEYED.forwardedFor("login|ann\0tenant\0acme"));
+        List<String> keys = new ArrayList<>();
+        store.view(Keyspace.SYSTEM).scanPrefix(Bytes.EMPTY, (key, _) -> keys.add(hex(key)));
+
+        assertThat(keys).anyMatch(key -> key.endsWith("e349b4109ee4ae00002205077207e561"));
     }
 
     private String row(Keyspace keyspace, Bytes prefix) {

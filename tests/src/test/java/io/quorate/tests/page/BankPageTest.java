@@ -96,7 +96,7 @@ class BankPageTest {
     }
 
     private void installPackage(ProcessCluster processes) throws Exception {
-        Shell.run(processes, "install", Map.of(), "cd ..; " + line(".ci/typescript") + "; " + line("npm install"));
+        BashLines.run(processes, "install", Map.of(), "cd ..; " + line(".ci/typescript") + "; " + line("npm install"));
     }
 
     private void startNode(ProcessCluster processes) throws IOException {

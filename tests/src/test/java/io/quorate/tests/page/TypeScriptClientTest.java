@@ -81,8 +81,8 @@ class TypeScriptClientTest {
                 "NODE_EXTRA_CA_CERTS",
                 tls.resolve("ca.crt").toString());
         processes = ProcessCluster.open(directory.resolve("nodes"), true);
-        Shell.run(processes, "build", Map.of("WORK", environment.get("WORK")), "../.ci/typescript copy \"$WORK\"");
-        Shell.start(processes, "sites", environment, "exec node \"$WORK/test/cluster/sites.js\"")
+        BashLines.run(processes, "build", Map.of("WORK", environment.get("WORK")), "../.ci/typescript copy \"$WORK\"");
+        BashLines.start(processes, "sites", environment, "exec node \"$WORK/test/cluster/sites.js\"")
                 .awaitReady(() -> NodeProcesses.canConnect(PORTS.get(0)), BalancedCluster.PATIENCE);
         startNodes(tls);
     }
@@ -96,7 +96,7 @@ class TypeScriptClientTest {
             String snippet = Files.readString(tls.resolve("n" + node + ".snippet.yaml"));
             nodes.launch(node, "http: 127.0.0.1:" + PORTS.get(node) + "\n" + bootstrap + snippet);
         }
-        Shell.run(processes, "describe", environment, """
+        BashLines.run(processes, "describe", environment, """
                 for node in ${NODES//,/ }; do
                     curl -fsS --noproxy '*' --retry 150 --retry-delay 1 --retry-all-errors \\
                         --cacert "$NODE_EXTRA_CA_CERTS" -H "Authorization: Bearer $TOKEN" \\
@@ -137,7 +137,7 @@ class TypeScriptClientTest {
                 .orElseThrow();
         Path work = Path.of(environment.get("WORK"));
         String lines = "cd \"$WORK\"; " + command.replace("bank", "notes");
-        Shell.run(processes, "types", Map.of("WORK", work.toString()), lines);
+        BashLines.run(processes, "types", Map.of("WORK", work.toString()), lines);
         if (Boolean.getBoolean("docs.update")) {
             Files.copy(work.resolve("notes.d.ts"), TESTS.resolve("notes.d.ts"), StandardCopyOption.REPLACE_EXISTING);
         }
@@ -146,7 +146,7 @@ class TypeScriptClientTest {
 
     @Test
     void nodeJsCallsWatchesAndConsumes() throws Exception {
-        Shell.run(processes, "calls", environment, "exec node --test \"$WORK/test/cluster/calls.test.ts\"");
+        BashLines.run(processes, "calls", environment, "exec node --test \"$WORK/test/cluster/calls.test.ts\"");
     }
 
     /** Over HTTP/1.1, Chromium would open only six of a page's watches. This test is last, because it kills a node. */

@@ -64,7 +64,7 @@ class PlantedCallerBugsTest {
         A_WITHDRAWN_KEY_STAYS_VALID(
                 TOKENS,
                 "aNewKeyWorksAtOnceAndAWithdrawnOneEndsItsUsers",
-                Patch.ofMain("server", "io.quorate.server.users.Verdict", " && source.known() == keys", "")),
+                Patch.ofMain("server", "io.quorate.server.users.TokenVerdict", " && source.known() == keys", "")),
         A_LISTED_ORIGIN_ADMINISTERS(
                 PAGES,
                 "onlyTheNodesOwnPageReachesTheAdministration",

@@ -34,7 +34,7 @@ import java.util.UUID;
  *
  * <p>Only records of kind {@link EntryKind#USER} have conditions, from feature level 9 on. They and the records of sessions have a caller
  * from level 13 on. From level 14 on, a record of kind {@code USER} may name earlier ones of its session that must be applied before it,
- * and its caller may be an end user with claims, in the form that {@code CallerNames} gives.
+ * and its caller may be an end user with claims, in the form that {@link CallerText} gives.
  *
  * <p>lowWater: the writer has had the answers to all its sequences up to this one, so replicas may forget them.
  */

@@ -3,6 +3,7 @@ package io.quorate.statemachine.access;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
+import io.quorate.wal.log.CallerText;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -76,7 +77,7 @@ public final class AccessPolicy {
                 .flatMap(name -> NamePatterns.best(certificates.keySet(), name)
                         .map(certificates::get)
                         .filter(grant ->
-                                !CallerNames.isUser(name) || grant.role().equals(Optional.of(AccessRole.NODE))))
+                                !CallerText.isUser(name) || grant.role().equals(Optional.of(AccessRole.NODE))))
                 .orElse(Grant.NONE)
                 .heldBy(subject.getName());
     }

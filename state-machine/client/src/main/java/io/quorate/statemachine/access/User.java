@@ -1,6 +1,7 @@
 package io.quorate.statemachine.access;
 
 import io.quorate.topology.api.Stable;
+import io.quorate.wal.log.CallerText;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,7 @@ public record User(String issuer, String subject, Map<String, List<String>> clai
 
     /** Returns {@code ISSUER|SUBJECT}, which no other user, token or certificate has. Store this as the owner of a row. */
     public String name() {
-        return issuer + CallerNames.SEPARATOR + subject;
+        return issuer + CallerText.AFTER_ISSUER + subject;
     }
 
     /** Returns the value of a claim; empty unless it has exactly one. */

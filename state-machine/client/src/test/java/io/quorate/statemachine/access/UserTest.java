@@ -3,6 +3,7 @@ package io.quorate.statemachine.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.quorate.wal.log.CallerText;
 import java.util.List;
 import java.util.Optional;
 import javax.security.auth.x500.X500Principal;
@@ -19,7 +20,7 @@ class UserTest {
 
         assertThat(CallerNames.encode(user)).isEqualTo(logged);
         assertThat(CallerNames.decode(logged)).isEqualTo(user);
-        assertThat(CallerNames.withoutClaims(logged)).isEqualTo(user.name()).isEqualTo("login|auth0|zoë");
+        assertThat(CallerText.withoutClaims(logged)).isEqualTo(user.name()).isEqualTo("login|auth0|zoë");
     }
 
     @Test

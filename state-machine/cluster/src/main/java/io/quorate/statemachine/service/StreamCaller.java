@@ -5,6 +5,7 @@ import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.access.CallerNames;
 import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallerText;
 import io.quorate.wal.log.LogRecord;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +57,7 @@ final class StreamCaller {
     }
 
     private boolean keeps(Optional<String> claimed) {
-        return access.isEmpty() && claimed.filter(CallerNames::isUser).isPresent();
+        return access.isEmpty() && claimed.filter(CallerText::isUser).isPresent();
     }
 
     private boolean isBelieved() {

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.shard.read;
 
-import io.quorate.statemachine.access.CallerNames;
 import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.client.wire.WaitQuery;
 import io.quorate.statemachine.client.wire.WaitQuery.Outcome;
@@ -9,6 +8,7 @@ import io.quorate.statemachine.store.apply.StateReader;
 import io.quorate.statemachine.store.watch.ReadSet;
 import io.quorate.statemachine.store.watch.Watchers;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallerText;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.resource.WatchRoom;
 import java.time.Duration;
@@ -57,7 +57,7 @@ final class WaitingQueries {
             QueryResult result = reader.query(wait.query(), read::recording);
             waiter.await(read);
             long bytes = WatchRoom.bytesOf(wait.query().length(), read.heapBytes());
-            Optional<String> caller = CallerQuery.callerOf(wait.query()).map(CallerNames::withoutClaims);
+            Optional<String> caller = CallerQuery.callerOf(wait.query()).map(CallerText::withoutClaims);
             if (room.tryTake(caller, bytes, wait.first())) {
                 answer.whenComplete((outcome, failure) -> room.giveBack(caller, bytes));
                 if (WaitQuery.digestOf(result.value()).equals(wait.digest())) {

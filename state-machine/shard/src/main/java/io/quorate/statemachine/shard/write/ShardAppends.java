@@ -1,6 +1,5 @@
 package io.quorate.statemachine.shard.write;
 
-import io.quorate.statemachine.access.CallerNames;
 import io.quorate.statemachine.app.RequestObserver.Source;
 import io.quorate.statemachine.host.AppendListener;
 import io.quorate.statemachine.shard.LeaseGate;
@@ -24,6 +23,7 @@ import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallerText;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
@@ -187,7 +187,7 @@ public final class ShardAppends {
     }
 
     private static boolean isOfUser(LogRecord record) {
-        return record.caller().filter(CallerNames::isUser).isPresent();
+        return record.caller().filter(CallerText::isUser).isPresent();
     }
 
     /** Appends records whose conditions this log may hold. */

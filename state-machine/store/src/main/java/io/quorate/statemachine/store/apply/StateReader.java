@@ -1,6 +1,5 @@
 package io.quorate.statemachine.store.apply;
 
-import io.quorate.statemachine.access.CallerNames;
 import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
@@ -27,6 +26,7 @@ import io.quorate.statemachine.store.replica.StoredTimers;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.apply.RecentOutcomes;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallerText;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -133,7 +133,7 @@ public final class StateReader {
     public QueryResult query(Bytes asked, UnaryOperator<StateView> wrapper) {
         // A user must never become anonymous, because a handler may trust anonymous callers.
         boolean named = facts.get().versions().featureLevel() >= VersionSupport.SERVICES
-                || CallerQuery.callerOf(asked).filter(CallerNames::isUser).isPresent();
+                || CallerQuery.callerOf(asked).filter(CallerText::isUser).isPresent();
         Bytes query = named ? asked : CallerQuery.anonymous(asked);
         StateStore open = enter();
         if (open instanceof OwnStateStore own) {

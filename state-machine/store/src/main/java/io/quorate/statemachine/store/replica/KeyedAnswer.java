@@ -1,6 +1,5 @@
 package io.quorate.statemachine.store.replica;
 
-import io.quorate.statemachine.access.CallerNames;
 import io.quorate.wal.apply.WriterSessions;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.AppendOutcome;
@@ -9,6 +8,7 @@ import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallerText;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
@@ -91,7 +91,7 @@ record KeyedAnswer(long timeMillis, Lsn lsn, Bytes command, int flags, Bytes val
     /** Combines two digests, so that no anonymous command can be chosen to have the digest of a named one. */
     private static Bytes commandOf(LogRecord record) {
         Bytes command = IdempotencyKey.digestOf(record.payload());
-        Optional<String> caller = record.caller().map(CallerNames::withoutClaims);
+        Optional<String> caller = record.caller().map(CallerText::withoutClaims);
         if (caller.isEmpty()) {
             return command;
         }

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.store.replica;
 
-import io.quorate.statemachine.access.CallerNames;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateStore;
@@ -12,6 +11,7 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallerText;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
@@ -166,7 +166,7 @@ final class StoredAnswers {
         Optional<KeyedAnswer> first = segmented.find(ofCaller(key.get(), record));
         // No end user has written below level 14, so another caller's key from that time is never in a user's way.
         boolean shared = first.isEmpty()
-                && (hasLimit() || record.caller().filter(CallerNames::isUser).isEmpty());
+                && (hasLimit() || record.caller().filter(CallerText::isUser).isEmpty());
         if (shared) {
             first = serial.find(key.get());
         }
@@ -185,7 +185,7 @@ final class StoredAnswers {
     /** Returns the digest under which a key is stored from feature level 14. A user's claims may change between two attempts. */
     private static Bytes ofCaller(Bytes key, LogRecord record) {
         return record.caller()
-                .map(CallerNames::withoutClaims)
+                .map(CallerText::withoutClaims)
                 .map(name -> IdempotencyKey.digestOf(
                         new Encoder().text16(name).raw(key).view()))
                 .orElse(key);

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Runs lines of Bash in the module's directory. They end with the given processes, and have their logs there. */
-final class Shell {
-    private Shell() {}
+final class BashLines {
+    private BashLines() {}
 
     static ChildProcess start(ProcessCluster processes, String name, Map<String, String> environment, String lines)
             throws IOException {
