@@ -37,7 +37,7 @@ public final class HttpCallers {
     /** Strangers can make requests wait for keys, so those have a limit apart from that of the checks. */
     private static final int MAX_WAITS_FOR_KEYS = 512;
 
-    private static final long WAIT_SECONDS = 8;
+    private static final long WAIT_SECONDS = 7;
 
     private final Supplier<AccessControl> access;
     private final boolean development;
@@ -170,6 +170,9 @@ public final class HttpCallers {
     private Identity identityOf(TokenVerdict verdict) {
         return switch (verdict) {
             case TokenVerdict.Invalid(String reason) -> Identity.invalid(reason);
+            case TokenVerdict.Unverified unverified
+            when unverified.source().known().isEmpty() ->
+                Identity.undecided("the node has not read the issuer's keys yet");
             case TokenVerdict.Unverified unverified -> Identity.invalid(unverified.reason());
             case TokenVerdict.Valid valid ->
                 TokenCheck.flawOfExpiry(valid.expiry(), clock.instant())

@@ -7,7 +7,13 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.ParseException;
@@ -16,13 +22,14 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The public keys at one address or in one file. The last set that was read stays in use for as long as reading fails. A copy on the node's
- * disk, in the same format, stands in if the node starts during such an outage. Thread-safe; no method blocks.
+ * disk, in the same format, stands in from a start until the first read has succeeded. Thread-safe; no method blocks.
  */
 final class IssuerKeys {
     /** The longest time for which a key that the provider has withdrawn is still accepted. */
@@ -32,7 +39,7 @@ final class IssuerKeys {
     static final Duration PAUSE = Duration.ofSeconds(1);
 
     private static final Logger log = LoggerFactory.getLogger(IssuerKeys.class);
-    private static final int TIMEOUT_MILLIS = 3000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_BYTES = 1 << 20;
 
     private final URI address;
@@ -107,17 +114,14 @@ final class IssuerKeys {
     }
 
     private void read() {
+        if (known.isEmpty()) {
+            useCopy();
+        }
         try {
-            use(
-                    isFile()
-                            ? readFile(Path.of(address))
-                            : JWKSet.load(address.toURL(), TIMEOUT_MILLIS, TIMEOUT_MILLIS, MAX_BYTES));
+            use(isFile() ? readFile(Path.of(address)) : JWKSet.parse(download()));
             failure.ifPresent(_ -> log.info("the keys at {} can be read again", address));
             failure = Optional.empty();
         } catch (IOException | ParseException | RuntimeException e) {
-            if (known.isEmpty()) {
-                useCopy();
-            }
             if (!failure.equals(Optional.of(e.toString()))) {
                 log.warn(
                         "the keys at {} cannot be read, so {} known ones stay in use: {}",
@@ -126,6 +130,33 @@ final class IssuerKeys {
                         e.toString());
             }
             failure = Optional.of(e.toString());
+        }
+    }
+
+    /** The timeout covers the whole answer, so a provider that sends it slowly cannot hold up the later reads. */
+    private String download() throws IOException {
+        try (HttpClient client = HttpClient.newBuilder()
+                .followRedirects(HttpClient.Redirect.NORMAL)
+                .version(HttpClient.Version.HTTP_1_1)
+                .build()) {
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            ended.orTimeout(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).whenComplete((_, _) -> client.shutdownNow());
+            try {
+                HttpResponse<String> response = client.send(
+                        HttpRequest.newBuilder(address).build(),
+                        BodyHandlers.limiting(BodyHandlers.ofString(StandardCharsets.UTF_8), MAX_BYTES));
+                if (response.statusCode() != 200) {
+                    throw new IOException("the provider answers with status " + response.statusCode());
+                }
+                return response.body();
+            } catch (IOException e) {
+                throw ended.isDone() ? new IOException("no whole answer within " + TIMEOUT.toSeconds() + " s", e) : e;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("the node is stopping");
+            } finally {
+                ended.complete(null);
+            }
         }
     }
 

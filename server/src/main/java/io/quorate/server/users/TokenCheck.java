@@ -9,6 +9,8 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKMatcher;
 import com.nimbusds.jose.jwk.JWKSelector;
 import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.KeyType;
+import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jwt.JWT;
 import com.nimbusds.jwt.JWTClaimsSet;
@@ -73,7 +75,9 @@ final class TokenCheck {
                 return new TokenVerdict.Unverified(source, unverified.get());
             }
             Optional<String> flaw =
-                    flawOfPurpose(signed.getHeader(), claims, issuer.get()).or(() -> flawOfTimes(claims, now));
+                    flawOfPurpose(signed.getHeader(), claims, issuer.get())
+                    .or(() -> flawOfRange(signed.getPayload().toJSONObject()))
+                    .or(() -> flawOfTimes(claims, now));
             if (flaw.isPresent()) {
                 return new TokenVerdict.Invalid(flaw.get());
             }
@@ -98,7 +102,15 @@ final class TokenCheck {
     }
 
     private static Optional<String> flawOfSignature(SignedJWT token, JWKSet known) {
-        List<JWK> candidates = new JWKSelector(JWKMatcher.forJWSHeader(token.getHeader())).select(known);
+        JWSAlgorithm algorithm = token.getHeader().getAlgorithm();
+        // Nimbus' own matcher also demands the header's thumbprint of a certificate, which a provider need not publish.
+        JWKMatcher fitting = new JWKMatcher.Builder()
+                .keyType(KeyType.forAlgorithm(algorithm))
+                .keyID(token.getHeader().getKeyID())
+                .keyUses(KeyUse.SIGNATURE, null)
+                .algorithms(algorithm, null)
+                .build();
+        List<JWK> candidates = new JWKSelector(fitting).select(known);
         if (candidates.isEmpty()) {
             return Optional.of("the issuer has no key with the token's 'kid' and algorithm");
         }
@@ -132,6 +144,15 @@ final class TokenCheck {
             return Optional.of("the token is bound to a key ('cnf'), and the node accepts only bearer tokens");
         }
         return claims.getSubject() == null ? Optional.of("the token has no subject ('sub')") : Optional.empty();
+    }
+
+    /** Nimbus converts seconds to milliseconds without a check for overflow. */
+    private static Optional<String> flawOfRange(Map<String, Object> payload) {
+        return Stream.of("exp", "nbf", "iat")
+                .filter(name -> payload.get(name) instanceof Number seconds
+                        && Math.abs(seconds.doubleValue()) > Long.MAX_VALUE / 1000)
+                .findFirst()
+                .map(name -> "the token's time '" + name + "' is out of range");
     }
 
     private static Optional<String> flawOfTimes(JWTClaimsSet claims, Instant now) {

@@ -57,6 +57,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -76,11 +77,12 @@ class HttpCallersTest {
 
     private final AtomicInteger reads = new AtomicInteger();
     private volatile Optional<JWKSet> published;
+    private volatile Runnable whileReading = () -> {};
     private Duration elapsed = Duration.ZERO;
     private HttpServer provider;
     private ECKey key;
     private AccessControl access;
-    private HttpCallers callers;
+    private volatile HttpCallers callers;
 
     @BeforeEach
     void startTheProviderAndANode() throws IOException, JOSEException {
@@ -89,6 +91,7 @@ class HttpCallersTest {
         provider = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         provider.createContext("/jwks", exchange -> {
             reads.incrementAndGet();
+            whileReading.run();
             byte[] body = published.map(JWKSet::toString).orElse("down").getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(published.isPresent() ? 200 : 500, body.length);
             try (exchange) {
@@ -253,6 +256,7 @@ class HttpCallersTest {
         assertInvalid(token(key, claims -> claims.expirationTime(null)), "no time of expiry");
         assertInvalid(token(key, claims -> claims.notBeforeTime(soon)), "not valid before");
         assertInvalid(token(key, claims -> claims.issueTime(soon)), "not valid before");
+        assertInvalid(token(key, claims -> claims.claim("nbf", 10_000_000_000_000_000L)), "'nbf' is out of range");
         assertInvalid(token(key, claims -> claims.subject(null)), "no subject");
         assertInvalid(token(key, claims -> claims.subject("ann\0tenant\0acme")), "control character");
         assertInvalid(token(key, claims -> claims.claim("tenant", "x".repeat(3000))), "the limit is 2048");
@@ -309,7 +313,7 @@ class HttpCallersTest {
 
         for (String token : List.of(
                 sign(header(JWSAlgorithm.RS256, rsa), claims(), new RSASSASigner(rsa)),
-                sign(header(JWSAlgorithm.PS256, rsa), claims(), new RSASSASigner(rsa)),
+                sign(header(JWSAlgorithm.PS256, rsa).x509CertSHA256Thumbprint(point), claims(), new RSASSASigner(rsa)),
                 new String(input, StandardCharsets.US_ASCII) + "." + Base64URL.encode(signature.sign()))) {
             assertThat(accepted(token).name()).isEqualTo("user login|ann");
         }
@@ -356,7 +360,28 @@ class HttpCallersTest {
     }
 
     @Test
-    void aStartingNodePrefersTheProviderToItsSavedKeys() throws JOSEException {
+    void aStartingNodeUsesItsSavedKeysWhileTheProviderHangs() throws JOSEException {
+        String token = token(key);
+        AtomicReference<Identity> meanwhile = new AtomicReference<>();
+        whileReading = () -> meanwhile.set(begin(token).resultNow().get());
+        startNode();
+
+        assertThat(meanwhile.get().caller().name()).isEqualTo("user login|ann");
+    }
+
+    @Test
+    void aWatchIsNotRefusedWhileKeysAtANewAddressAreUnread() throws Exception {
+        Supplier<Identity> watching = holderOf(token(key));
+        Path file = Files.writeString(directory.resolve("moved.json"), new JWKSet(key).toString());
+        access.update(policyOf(issuer("login", ISS, file.toUri())));
+
+        assertRefused(watching, true, "has not read the issuer's keys yet");
+        callers.poll();
+        assertThat(watching.get().flaw()).isEmpty();
+    }
+
+    @Test
+    void aStartingNodeReplacesItsSavedKeysByTheProviders() throws JOSEException {
         publish(newKey("next"));
         startNode();
 

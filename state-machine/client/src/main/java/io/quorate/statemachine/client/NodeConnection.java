@@ -174,6 +174,11 @@ final class NodeConnection implements NodeLink.Listener, ConnectionObserver {
                 inFlight.bytes() - before);
     }
 
+    /** A node of release 0.9 would take a user with its claims for the name of a token, or drop it. */
+    boolean knowsUsers() {
+        return welcome.orElseThrow().protocol() >= ClientRequest.Hello.USERS;
+    }
+
     private LogRecord recordOf(Append append) {
         return welcome.orElseThrow().protocol() >= ClientRequest.Hello.PREDECESSORS
                 ? append.record()

@@ -10,11 +10,13 @@ import io.quorate.statemachine.client.core.ReadAnswer;
 import io.quorate.statemachine.client.core.ShardAction;
 import io.quorate.statemachine.client.core.ShardCore;
 import io.quorate.statemachine.client.core.ShardEvent;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallerText;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogRecord;
@@ -405,6 +407,10 @@ final class ShardHandle implements ShardClient {
                             RejectReason.TOO_LARGE,
                             "node " + send.address() + " takes records of " + max + " bytes at most"));
         }
+        Predicate<Append> ofUser = append -> isUser(append.record().caller());
+        if (!connection.knowsUsers() && fit.stream().anyMatch(ofUser)) {
+            fit = reject(send.address(), fit, ofUser, new Rejected(RejectReason.INVALID, noUsers(send.address())));
+        }
         if (!fit.isEmpty()) {
             connection.send(this, fit, loop.now());
         }
@@ -416,15 +422,30 @@ final class ShardHandle implements ShardClient {
         int max = connection.maxRecordBytes();
         List<Query> fit = ask.queries();
         if (fit.stream().anyMatch(query -> query.bytes().length() > max)) {
-            List<Query> large =
-                    fit.stream().filter(query -> query.bytes().length() > max).toList();
-            ReadAnswer refusal = new ReadAnswer.Refused(
-                    RejectReason.TOO_LARGE, "node " + ask.address() + " takes queries of " + max + " bytes at most");
-            loop.later(() -> step(new ShardEvent.QueriesAnswered(
-                    ask.address(), large, Collections.nCopies(large.size(), refusal), Optional.empty())));
-            fit = fit.stream().filter(query -> query.bytes().length() <= max).toList();
+            String why = "node " + ask.address() + " takes queries of " + max + " bytes at most";
+            fit = refuse(ask.address(), fit, query -> query.bytes().length() > max, RejectReason.TOO_LARGE, why);
+        }
+        Predicate<Query> ofUser = query -> isUser(CallerQuery.callerOf(query.bytes()));
+        if (!connection.knowsUsers() && fit.stream().anyMatch(ofUser)) {
+            fit = refuse(ask.address(), fit, ofUser, RejectReason.UNAVAILABLE, noUsers(ask.address()));
         }
         connection.ask(this, fit, loop.now());
+    }
+
+    private static boolean isUser(Optional<String> caller) {
+        return caller.filter(CallerText::isUser).isPresent();
+    }
+
+    private static String noUsers(String address) {
+        return "node " + address + " runs release 0.9, which has no end users; upgrade it";
+    }
+
+    private List<Query> refuse(
+            String address, List<Query> all, Predicate<Query> unreadable, RejectReason reason, String why) {
+        List<Query> refused = all.stream().filter(unreadable).toList();
+        List<ReadAnswer> answers = Collections.nCopies(refused.size(), new ReadAnswer.Refused(reason, why));
+        loop.later(() -> step(new ShardEvent.QueriesAnswered(address, refused, answers, Optional.empty())));
+        return all.stream().filter(unreadable.negate()).toList();
     }
 
     /** Answers the appends that a node could not read, and returns the others. */

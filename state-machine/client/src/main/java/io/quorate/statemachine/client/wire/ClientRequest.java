@@ -32,6 +32,9 @@ public sealed interface ClientRequest {
         /** From this version on, a node reads the predecessors of records. */
         public static final int PREDECESSORS = 8;
 
+        /** From this version on, a node knows that a caller may be an end user. */
+        public static final int USERS = 8;
+
         /** The version that this build speaks. */
         public static final int PROTOCOL = PREDECESSORS;
 
