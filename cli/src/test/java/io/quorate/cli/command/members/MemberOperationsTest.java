@@ -130,6 +130,13 @@ class MemberOperationsTest {
         nodes.restart(leader);
 
         List<String> lines = new ArrayList<>();
+        // The operation may need the restarted node, so its time counts from the end of that start.
+        int port = Integer.parseInt(nodes.address(leader).split(":")[1]);
+        await().atMost(TIMEOUT).until(() -> {
+            OperationStatus now = operations.get(running.id());
+            lines.addAll(now.progress());
+            return now.hasEnded() || NodeProcesses.canConnect(port);
+        });
         await().atMost(TIMEOUT).untilAsserted(() -> {
             OperationStatus now = operations.get(running.id());
             lines.addAll(now.progress());
