@@ -14,6 +14,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  */
 public record ConnectionProblem(String text, boolean settings) {
     private static final String NOISE = "io exception";
+    private static final String HTTP_PORT = "this is a port for HTTP: use the one that the node's 'listen' names";
     /** How the transport begins what the system told it. */
     private static final Pattern SYSTEM_CALL =
             Pattern.compile("^[\\w:]+\\(\\.\\.\\) failed( with error\\(-?\\d+\\))?: ");
@@ -22,9 +23,7 @@ public record ConnectionProblem(String text, boolean settings) {
     private record Sign(String part, String advice) {}
 
     private static final List<Sign> WRONG_SETTINGS = List.of(
-            new Sign(
-                    "hex dump for first 5 bytes: 485454502f",
-                    "this is a port for HTTP: use the one that the node's 'listen' names"),
+            new Sign("hex dump for first 5 bytes: 485454502f", HTTP_PORT),
             new Sign(
                     "hex dump for first 5 bytes: 15030",
                     "the node speaks TLS: give the client its TLS files (--tls-ca)"),
@@ -74,6 +73,10 @@ public record ConnectionProblem(String text, boolean settings) {
             if (!reached && lower.contains(sign.part())) {
                 return new ConnectionProblem(sign.advice(), true);
             }
+        }
+        if (status.getCode() == Status.Code.UNIMPLEMENTED && lower.contains("application/problem+json")) {
+            // The HTTP port speaks HTTP/2 too, and gRPC reports the type of its 404 only in words.
+            return new ConnectionProblem(HTTP_PORT, true);
         }
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             return new ConnectionProblem(
