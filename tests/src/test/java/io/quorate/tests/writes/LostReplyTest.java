@@ -143,6 +143,8 @@ class LostReplyTest {
         String deaf = cluster.awaitLeader(shard);
         cluster.stop(deaf);
         gate.lose(false);
+        // The client may have asked the others meanwhile, and no real connection loses an answer and stays open.
+        gate.breakStreams();
         assertOnce(append);
         assertThat(((Committed) connected.appendAndWait(Bytes.utf8("then"))).lsn())
                 .isEqualTo(append.lsn().next());

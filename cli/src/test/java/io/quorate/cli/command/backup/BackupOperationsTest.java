@@ -126,6 +126,8 @@ class BackupOperationsTest {
                             .noneMatch(operation -> operation.node().equals(Optional.of(leader))));
             nodes.restart(NodeProcesses.number(leader));
             nodes.restart(4);
+            nodes.awaitListening(NodeProcesses.number(leader));
+            nodes.awaitListening(4);
 
             await().atMost(TIMEOUT).until(() -> operations.list().stream().allMatch(OperationStatus::hasEnded));
             assertThat(operations.list())
