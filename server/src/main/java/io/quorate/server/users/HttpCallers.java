@@ -164,7 +164,9 @@ public final class HttpCallers {
     }
 
     private CompletableFuture<Supplier<Identity>> settle(UserToken user, TokenVerdict verdict) {
-        return verdict instanceof TokenVerdict.Valid ? CompletableFuture.completedFuture(user) : fixed(identityOf(verdict));
+        return verdict instanceof TokenVerdict.Valid
+                ? CompletableFuture.completedFuture(user)
+                : fixed(identityOf(verdict));
     }
 
     private Identity identityOf(TokenVerdict verdict) {

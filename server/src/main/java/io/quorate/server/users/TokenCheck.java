@@ -74,8 +74,7 @@ final class TokenCheck {
             if (unverified.isPresent()) {
                 return new TokenVerdict.Unverified(source, unverified.get());
             }
-            Optional<String> flaw =
-                    flawOfPurpose(signed.getHeader(), claims, issuer.get())
+            Optional<String> flaw = flawOfPurpose(signed.getHeader(), claims, issuer.get())
                     .or(() -> flawOfRange(signed.getPayload().toJSONObject()))
                     .or(() -> flawOfTimes(claims, now));
             if (flaw.isPresent()) {

@@ -245,7 +245,9 @@ class GossipShardTest {
                 .put("remove", "n3")
                 .put("version", 0)
                 .put("joinedBefore", 1);
-        outdated.set("roster", AdminJson.write(ReplicaRoster.founding(admin.find(CARTS).peers())));
+        outdated.set(
+                "roster",
+                AdminJson.write(ReplicaRoster.founding(admin.find(CARTS).peers())));
         String leader = admin.typed().leader(MetadataShard.ID).address();
 
         try (AdminClient client = new AdminClient(Optional.empty())) {
