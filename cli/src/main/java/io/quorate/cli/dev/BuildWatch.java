@@ -96,8 +96,8 @@ public final class BuildWatch {
             served = offered;
         } catch (UnusableBuildException e) {
             complaint = Optional.of(e.getMessage());
-            int patience = paths(offered).containsAll(paths(served)) ? INCOMPLETE_POLLS : COMPILING_POLLS;
-            complainAfterPolls = e.mayBeUnfinished() ? patience : 0;
+            int timeoutPolls = paths(offered).containsAll(paths(served)) ? INCOMPLETE_POLLS : COMPILING_POLLS;
+            complainAfterPolls = e.mayBeUnfinished() ? timeoutPolls : 0;
         }
     }
 

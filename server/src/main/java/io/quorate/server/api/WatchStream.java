@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Sends the results of a {@link WatchGroup} to one client, as server-sent events. It holds the result that the socket is taking and the newest
- * one, and no thread. Whoever has read a result, this stream checks its own caller before each write.
+ * one, and no thread. A result may come from the read of another caller, so this stream checks its own caller before each write.
  *
  * <p>Guarded by the lock of {@link WatchGroups}. The methods that a group calls need that lock, except {@link #send}.
  */
