@@ -115,6 +115,8 @@ public interface MessageSender {
         record Pending(Bytes position, Bytes routingKey, Supplier<String> json) {}
     }
 
+    ExportRequests exportRequests();
+
     /** @param query asks the shard's state */
     UndeliveredQueue queue(UnaryOperator<Bytes> query);
 
