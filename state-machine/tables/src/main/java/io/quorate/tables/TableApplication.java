@@ -11,7 +11,6 @@ import io.quorate.statemachine.app.SealsCursors;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.wire.CallerQuery;
-import io.quorate.statemachine.route.ExportRequests;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.calls.PendingMessages;
 import io.quorate.tables.codec.CodecException;
@@ -266,12 +265,6 @@ public class TableApplication implements Application, Inspectable, MessageSender
     @Override
     public final Courier courier(ShardId sender, Network network) {
         return new MessageCourier(sender, network);
-    }
-
-    @Internal
-    @Override
-    public final ExportRequests exportRequests() {
-        return new TableExports();
     }
 
     @Internal

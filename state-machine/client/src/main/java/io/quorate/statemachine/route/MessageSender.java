@@ -108,14 +108,14 @@ public interface MessageSender {
         /** Returns the command that erases the routing keys of the last messages from the shard's counts, if these have any. */
         Optional<Bytes> erasureOfRoutingKeys();
 
+        ExportRequests exportRequests();
+
         /** Returns the messages in the order of their positions, and reads them page by page. */
         Iterator<Pending> pending();
 
         /** A message in its sender's queue. */
         record Pending(Bytes position, Bytes routingKey, Supplier<String> json) {}
     }
-
-    ExportRequests exportRequests();
 
     /** @param query asks the shard's state */
     UndeliveredQueue queue(UnaryOperator<Bytes> query);

@@ -1,5 +1,6 @@
 package io.quorate.tables.calls;
 
+import io.quorate.statemachine.route.ExportRequests;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.statemachine.route.MessageSender.UndeliveredQueue.Pending;
 import io.quorate.tables.messages.MessageLedger;
@@ -18,6 +19,11 @@ import java.util.stream.Stream;
 
 /** Reads one shard's queue of messages through its queries. */
 public record PendingMessages(UnaryOperator<Bytes> query) implements MessageSender.UndeliveredQueue {
+    @Override
+    public ExportRequests exportRequests() {
+        return new TableExports();
+    }
+
     @Override
     public boolean isInUse() {
         return Messages.Count.ANSWER

@@ -1,4 +1,4 @@
-package io.quorate.tables;
+package io.quorate.tables.calls;
 
 import io.quorate.statemachine.route.ExportRequests;
 import io.quorate.tables.codec.CodecException;
