@@ -16,6 +16,7 @@ import io.quorate.statemachine.cluster.admin.RequestReport;
 import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
+import io.quorate.statemachine.cluster.protocol.ExportOps;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.LossOps;
@@ -75,6 +76,7 @@ class AdminWireTest {
             PlaceOps.class,
             HandOverOps.class,
             PendingOps.class,
+            ExportOps.class,
             RequestReport.class,
             RecoveryProtocol.class,
             SalvageOperations.class,

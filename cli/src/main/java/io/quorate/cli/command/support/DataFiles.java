@@ -23,6 +23,11 @@ public final class DataFiles {
         long writeTo(OutputStream out) throws IOException;
     }
 
+    /** Writes the files of an export. */
+    public interface DirectoryExport {
+        void writeTo(Path directory) throws IOException;
+    }
+
     private DataFiles() {}
 
     public static boolean isStandard(Path file) {
@@ -76,6 +81,28 @@ public final class DataFiles {
             return count;
         } finally {
             Files.deleteIfExists(partial);
+        }
+    }
+
+    /** Refuses a {@code --save} that cannot become a new directory. */
+    public static void checkExportDirectory(Path directory) {
+        if (isStream(directory)) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--save " + directory + ": several tables need a new directory, and not a stream");
+        } else if (Files.exists(directory)) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED, "--save: " + directory + " exists; an export does not replace an earlier one");
+        }
+    }
+
+    /** Saves an export of several files. The directory appears only once all are complete and durable. */
+    public static void exportDirectory(Path directory, DirectoryExport export) throws IOException {
+        Path partial = Files.createTempDirectory(directory.toAbsolutePath().getParent(), "export.partial");
+        try {
+            export.writeTo(partial);
+            DurableFiles.move(partial, directory.toAbsolutePath());
+        } finally {
+            DurableFiles.deleteTree(partial);
         }
     }
 

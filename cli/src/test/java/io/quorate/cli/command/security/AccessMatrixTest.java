@@ -89,7 +89,7 @@ class AccessMatrixTest {
 
     private static final Map<String, AccessRole> OPERATIONS = table(Map.of(
             AccessRole.READER, """
-            operations.list operations.show pending.count requests.list
+            operations.list operations.show pending.count requests.list export.hold export.begin export.query export.renew export.end
             hello status members health query log.tail log.changes log.numbering log.outcomes nodes.list routes.list shards.list skips.list slots.list
             slots.use versions.survey failover.status failover.plan failover.history arbiter.status losses.list backup.schedule.get
             idempotency.lifetime""",

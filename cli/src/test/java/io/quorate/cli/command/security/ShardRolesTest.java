@@ -59,6 +59,7 @@ class ShardRolesTest {
     private static final List<String> ENGINES = List.of("raft", "paxos", "gossip");
     private static final String DISCOVERY = "hello status nodes.list shards.list routes.list";
     private static final String READS = DISCOVERY + " query log.tail log.changes log.numbering log.outcomes"
+            + " export.hold export.begin export.query export.renew export.end"
             + " pending.count requests.list slots.list skips.list versions.survey arbiter.status idempotency.lifetime";
     private static final String LEASES =
             "arbiter.record.poll arbiter.record.create arbiter.record.claim arbiter.record.release";
@@ -151,6 +152,23 @@ class ShardRolesTest {
         assertRefused("my-writer", "slots pause my-raft feed", "needs the role operator");
         assertRefused(
                 "my-operator", "standby attach my-raft " + nodes.address(1) + " --as theirs", "on the whole cluster");
+    }
+
+    @Test
+    void aReaderExportsOnlyItsOwnShardsOfARoute() throws IOException {
+        for (String shard : List.of("my-a", "my-b", "my-c", "their-c")) {
+            run("operator", 1, "shards create " + shard + " --replicas 1 --application bazaar");
+        }
+        Path routes = Files.writeString(
+                directory.resolve("exports.yaml"),
+                "routes: {own: {hash: [my-a, my-b]}, shared: {hash: [my-c, their-c]}}");
+        run("operator", 1, "topology apply " + routes + " --yes");
+        run("operator", 1, "tables call own Checkout {\"customer\":\"ann\"}");
+        String export = "tables export %s orders --save " + directory.resolve("%<s.jsonl");
+
+        assertThat(run("my-reader", 1, export.formatted("own"))).startsWith("saved 1 row");
+        assertThat(run("my-reader", 1, export.formatted("my-c"))).startsWith("saved 0 rows");
+        assertRefused("my-reader", export.formatted("shared"), "has no role on shard their-c");
     }
 
     @Test

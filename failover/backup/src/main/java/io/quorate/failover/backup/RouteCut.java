@@ -1,14 +1,12 @@
 package io.quorate.failover.backup;
 
-import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.failover.backup.CutCalls.Lease;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
-import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tables.messages.MessageLedger;
-import io.quorate.tables.wire.Messages;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
@@ -29,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,9 +70,8 @@ final class RouteCut implements AutoCloseable {
         }
     }
 
-    private record Lease(String address, LogOps.Snapshot id) {}
-
     private final ClusterCalls calls;
+    private final CutCalls leaders;
     private final RouteGroup group;
     private final UUID id = UUID.randomUUID();
     private final ThreadOwner threads;
@@ -85,6 +83,11 @@ final class RouteCut implements AutoCloseable {
     private long holdMillis = MIN_HOLD_MILLIS;
 
     RouteCut(ClusterCalls calls, RouteGroup group) {
+        this(calls, new CutCalls.OfBackup(calls), group);
+    }
+
+    RouteCut(ClusterCalls calls, CutCalls leaders, RouteGroup group) {
+        this.leaders = leaders;
         this.calls = calls;
         this.group = group;
         this.threads = calls.threads().child();
@@ -99,12 +102,18 @@ final class RouteCut implements AutoCloseable {
      * @throws IOException if the messages do not add up in any attempt
      */
     void take(boolean ofStandbys, Runnable checkGroup) throws IOException {
+        take(ofStandbys, ofStandbys ? 1 : Integer.MAX_VALUE, checkGroup);
+    }
+
+    /** @param maxAttempts after so many attempts an unproven cut is kept; the timeout allows at least two */
+    void take(boolean ofStandbys, int maxAttempts, Runnable checkGroup) throws IOException {
         long deadline = calls.deadline();
         try {
             for (int attempt = 1; ; attempt++) {
                 ledgers = calls.eventually(calls.deadline(), "a cut of " + group, this::fixAll);
-                Optional<String> doubt = RouteGroup.doubt(ledgers);
-                if (doubt.isEmpty() || ofStandbys || !RouteGroup.isCounted(ledgers)) {
+                // A shard agrees with itself. The audit would take one half of a split for both.
+                Optional<String> doubt = group.shards().size() == 1 ? Optional.empty() : RouteGroup.doubt(ledgers);
+                if (doubt.isEmpty() || attempt >= maxAttempts || !RouteGroup.isCounted(ledgers)) {
                     accept(doubt.map(
                             why -> ofStandbys ? "its standbys follow their primaries independently; " + why : why));
                     return;
@@ -113,7 +122,7 @@ final class RouteCut implements AutoCloseable {
                 if (attempt > 1 && ClusterCalls.remaining(deadline).isZero()) {
                     throw new IOException("the messages of " + group + " did not add up in " + attempt + " attempts: "
                             + doubt.get() + holdFailure.orElse("")
-                            + "; mend what 'quorate status' reports, and repeat the backup");
+                            + "; mend what 'quorate status' reports, and repeat the command");
                 }
                 Attempts.rest(REST, "the messages of " + group);
             }
@@ -128,30 +137,29 @@ final class RouteCut implements AutoCloseable {
             mark = Optional.of(new Mark(id, group.shards().size(), proven, doubt));
             threads.timer("backup-lease", Stop.INTERRUPT)
                     .scheduleWithFixedDelay(
-                            () -> onLeases(BackupOps.RENEW), RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
+                            () -> onLeases(leaders::renew), RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
         }
     }
 
     private Map<ShardId, MessageLedger> fixAll() {
         dropStates();
-        Map<ShardId, String> leaders = new HashMap<>();
+        Map<ShardId, String> addresses = new HashMap<>();
         group.shards()
-                .forEach(shard -> leaders.put(
+                .forEach(shard -> addresses.put(
                         shard, calls.awaitReadyLeader(shard, calls.deadline()).address()));
-        Set<ShardId> senders = leaders.keySet();
+        Set<ShardId> senders = addresses.keySet();
         long began = System.nanoTime();
         try {
-            Messages.Hold hold = new Messages.Hold(id, holdMillis);
-            Map<ShardId, BackupOps.Held> held = onEach(senders, shard -> send(shard, leaders.get(shard), hold));
+            Map<ShardId, BackupOps.Held> held = onEach(senders, shard -> hold(shard, addresses.get(shard), holdMillis));
             senders.removeIf(shard -> !held.get(shard).hasMessages());
             holdFailure = senders.stream()
                     .flatMap(shard ->
                             held.get(shard).failure().map(why -> "; shard " + shard + " was not held: " + why).stream())
                     .findFirst();
-            return onEach(senders, shard -> fix(shard, leaders.get(shard)));
+            return onEach(senders, shard -> fix(shard, addresses.get(shard)));
         } finally {
             long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-            ignoringFailure(() -> onEach(senders, shard -> send(shard, leaders.get(shard), new Messages.Release(id))));
+            ignoringFailure(() -> onEach(senders, shard -> hold(shard, addresses.get(shard), 0)));
             log.debug(
                     "the messages of {} were held for {} ms",
                     group,
@@ -161,26 +169,18 @@ final class RouteCut implements AutoCloseable {
     }
 
     /** A shard that takes no writes must leave time to fix the states. */
-    private BackupOps.Held send(ShardId shard, String address, Messages.Request command) {
-        long millis = holdMillis / 2;
-        return calls.call(
-                address,
-                BackupOps.HOLD,
-                new BackupOps.MessageHold(shard, command.encode(), millis),
-                ClusterCalls.STEP.plusMillis(millis));
+    private BackupOps.Held hold(ShardId shard, String address, long millis) {
+        return leaders.hold(shard, address, id, millis, holdMillis / 2);
     }
 
     private MessageLedger fix(ShardId shard, String address) {
-        BackupOps.Fix request =
-                new BackupOps.Fix(shard, calls.localPort(address).isPresent(), MessageLedger.query(), holdMillis);
-        BackupOps.Fixed fixed =
-                calls.call(address, BackupOps.FIX, request, ClusterCalls.STEP.plusMillis(2 * holdMillis));
-        fixed.copy().ifPresent(copy -> leases.put(shard, new Lease(address, copy)));
+        BackupOps.Fixed fixed = leaders.fix(shard, address, holdMillis);
+        fixed.copy().ifPresent(copy -> leases.put(shard, new Lease(shard, address, copy)));
         return fixed.answer().map(MessageLedger::decode).orElseGet(() -> MessageLedger.ofRows(new TreeMap<>()));
     }
 
     /** Makes calls side by side, and throws a failure only after all have ended. */
-    private <K, R> Map<K, R> onEach(Collection<K> keys, Function<K, R> call) {
+    <K, R> Map<K, R> onEach(Collection<K> keys, Function<K, R> call) {
         Map<K, R> answers = new ConcurrentHashMap<>();
         try {
             CompletableFuture.allOf(keys.stream()
@@ -193,8 +193,11 @@ final class RouteCut implements AutoCloseable {
         return answers;
     }
 
-    private void onLeases(AdminOperation<LogOps.Snapshot, ?> operation) {
-        ignoringFailure(() -> onEach(leases.values(), lease -> calls.call(lease.address(), operation, lease.id())));
+    private void onLeases(Consumer<Lease> call) {
+        ignoringFailure(() -> onEach(leases.values(), lease -> {
+            call.accept(lease);
+            return lease;
+        }));
     }
 
     /** Holds and leases end by themselves, and a state that a node has dropped fails its download. */
@@ -207,13 +210,22 @@ final class RouteCut implements AutoCloseable {
     }
 
     private void dropStates() {
-        onLeases(LogOps.END_SNAPSHOT);
+        onLeases(leaders::end);
         leases.clear();
     }
 
     /** Returns nothing if no shard has messages, so that each can be copied alone. */
     Optional<Mark> mark() {
         return mark;
+    }
+
+    Map<ShardId, MessageLedger> ledgers() {
+        return ledgers;
+    }
+
+    /** Returns a fixed state, which stays with the cut. */
+    Lease leaseOf(ShardId shard) {
+        return leases.get(shard);
     }
 
     boolean hasFixed(ShardId shard) {

@@ -80,6 +80,9 @@ record RouteGroup(List<String> routes, Set<ShardId> shards) {
 
     @Override
     public String toString() {
+        if (routes.isEmpty()) {
+            return "shard " + shards.iterator().next();
+        }
         return (routes.size() == 1 ? "route " : "routes ") + String.join(", ", routes);
     }
 }

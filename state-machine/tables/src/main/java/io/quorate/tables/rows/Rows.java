@@ -201,7 +201,7 @@ public final class Rows {
     }
 
     /**
-     * Writes all rows of a table as JSON Lines, and leaves the stream open.
+     * Writes all rows of a table as JSON Lines, and leaves the stream open. They are of one moment if the shards are those of a snapshot.
      *
      * @param progress gets the number of rows so far
      * @return the number of rows
@@ -266,6 +266,11 @@ public final class Rows {
 
     static List<Shape.Field> rowFields(TableInfo table) {
         return ((Shape.RecordOf) table.row()).fields();
+    }
+
+    /** Throws unless a table has this name, or had it first. */
+    public void requireTable(String name) {
+        table(name);
     }
 
     private TableInfo table(String name) {

@@ -105,10 +105,16 @@ public final class UndeliveredMessages {
         left.denied()
                 .forEach(shard -> warnings.add("the rows may not add up, because you may not read shard " + shard
                         + ", which may have undelivered messages"));
-        if (!left.flows().isEmpty()) {
+        // The snapshot of all shards tells exactly how many are under way.
+        if (!left.flows().isEmpty() && !coversAllPeers()) {
             warnings.add("the rows may not add up, because messages are under way: " + left.describe());
         }
         return warnings;
+    }
+
+    /** Returns true if no other shard may exchange messages with these. */
+    public boolean coversAllPeers() {
+        return shards.containsAll(involved.keySet());
     }
 
     /**

@@ -22,6 +22,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.Credential;
+import io.quorate.statemachine.cluster.protocol.ExportOps;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
@@ -133,6 +134,7 @@ public final class NodeOperations implements AdminHandler {
         serveMetadata();
         serveReplicas(preloads);
         serveLogs(shippers);
+        serveExports();
         LineageOperations.addTo(this, node);
         new DifferenceOperations(node, this::shards).addTo(this);
         status().report(() -> VerifyOperations.findings(node));
@@ -294,6 +296,18 @@ public final class NodeOperations implements AdminHandler {
         serve(BackupOps.DISCARD, mark -> RestoreMarks.discard(metadata(), mark));
         serve(BackupOps.ABANDON, request -> RestoreMarks.abandon(metadata(), request.shard()));
         status().report(new RestoreMarks(node)::findings);
+    }
+
+    private void serveExports() {
+        ExportOperations exports = new ExportOperations(this::shards);
+        onShard(ExportOps.HOLD, exports::hold);
+        register(
+                ExportOps.BEGIN,
+                (call, caller) ->
+                        exports.begin(shard(AdminJson.read(call, ExportOps.Begin.class)), caller, timeout(call)));
+        register(ExportOps.QUERY, (call, caller) -> exports.query(AdminJson.read(call, ExportOps.Query.class), caller));
+        register(ExportOps.RENEW, (call, caller) -> exports.renew(AdminJson.read(call, ExportOps.Lease.class), caller));
+        register(ExportOps.END, (call, caller) -> exports.end(AdminJson.read(call, ExportOps.Lease.class), caller));
     }
 
     /** Serves an operation, and returns what withdraws it. */

@@ -77,7 +77,7 @@ final class PendingOperations {
         return new PendingOps.Saved(node.value(), file.toString(), count);
     }
 
-    private static Optional<MessageSender.UndeliveredQueue> queueOf(ManagedShard replica, Duration timeout) {
+    static Optional<MessageSender.UndeliveredQueue> queueOf(ManagedShard replica, Duration timeout) {
         return Optional.of(replica.hostedApplication().instance())
                 .filter(MessageSender.class::isInstance)
                 .map(MessageSender.class::cast)

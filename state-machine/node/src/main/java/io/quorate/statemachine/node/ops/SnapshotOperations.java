@@ -108,21 +108,26 @@ final class SnapshotOperations {
     BackupOps.Begun beginBackup(
             ManagedShard shard, boolean smallPages, Duration timeout, Optional<Consumer<StateSnapshot>> onFixed) {
         if (shard.ordering() == Ordering.TOTAL) {
-            VersionOperations.checkLeads(shard);
-            try {
-                shard.readBarrier(ReadConsistency.LINEARIZABLE, timeout).join();
-            } catch (CompletionException e) {
-                // A standby gives this answer only after it has applied all that it has committed.
-                if (!(e.getCause() instanceof ReadUnavailableException read && read.reason() == RejectReason.STANDBY)) {
-                    throw new AdminException("NOT_LEADER", e.getCause().getMessage(), e);
-                }
-            }
+            awaitCommitted(shard, timeout);
             if (shard.status().applied().equals(Lsn.ZERO)) {
                 return new BackupOps.Begun(Optional.empty());
             }
         }
         return new BackupOps.Begun(Optional.of(
                 start(shard, smallPages ? SMALL_PAGE_BYTES : PAGE_BYTES, new StateRecords()::write, onFixed)));
+    }
+
+    /** Waits until the leader of a primary or a standby has applied all that is committed. */
+    static void awaitCommitted(ManagedShard shard, Duration timeout) {
+        VersionOperations.checkLeads(shard);
+        try {
+            shard.readBarrier(ReadConsistency.LINEARIZABLE, timeout).join();
+        } catch (CompletionException e) {
+            // A standby gives this answer only after it has applied all that it has committed.
+            if (!(e.getCause() instanceof ReadUnavailableException read && read.reason() == RejectReason.STANDBY)) {
+                throw new AdminException("NOT_LEADER", e.getCause().getMessage(), e);
+            }
+        }
     }
 
     private LogOps.Snapshot start(

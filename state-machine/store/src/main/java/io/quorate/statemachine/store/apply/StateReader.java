@@ -217,6 +217,12 @@ public final class StateReader {
         }
     }
 
+    /** Returns the application's rows in a snapshot, as a query sees them, for a reader that passes over them once. */
+    public static StateView rowsOf(StateSnapshot snapshot) {
+        OwnedKeys owned = new QuerySnapshots().ownedKeys(snapshot.view(Keyspace.SYSTEM));
+        return NamedKeys.view(() -> owned, snapshot.uncachedView(Keyspace.USER));
+    }
+
     /** As {@link SharedUse#isAwaited}. */
     public boolean isAwaited() {
         return use.isAwaited();
