@@ -97,6 +97,15 @@ public interface MessageSender {
                 + HexFormat.of().toHexDigits(loss.getMostSignificantBits()).substring(4);
     }
 
+    /** The requests that a node may make of an application on behalf of a reader who exports it. Pure. */
+    interface ExportRequests {
+        /** Returns true if the query reads one bounded page, and runs no handler. */
+        boolean isExportQuery(Bytes query);
+
+        /** Returns the command that holds the shard's incoming messages for some time, or releases them if that is 0. */
+        Bytes hold(UUID id, long millis);
+    }
+
     /** One shard's undelivered messages, as its host reads them for an operator. Each method blocks. */
     interface UndeliveredQueue {
         /** Returns true if the shard declares messages, or has ever sent or received one. */

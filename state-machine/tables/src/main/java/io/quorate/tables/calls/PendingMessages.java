@@ -1,7 +1,7 @@
 package io.quorate.tables.calls;
 
-import io.quorate.statemachine.route.ExportRequests;
 import io.quorate.statemachine.route.MessageSender;
+import io.quorate.statemachine.route.MessageSender.ExportRequests;
 import io.quorate.statemachine.route.MessageSender.UndeliveredQueue.Pending;
 import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.messages.StandInKeys;

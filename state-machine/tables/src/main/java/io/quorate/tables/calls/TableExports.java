@@ -1,6 +1,6 @@
 package io.quorate.tables.calls;
 
-import io.quorate.statemachine.route.ExportRequests;
+import io.quorate.statemachine.route.MessageSender.ExportRequests;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
