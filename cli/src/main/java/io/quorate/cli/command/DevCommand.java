@@ -106,6 +106,9 @@ final class DevCommand implements Callable<Integer> {
         BuildFiles files = new BuildFiles(builds);
         BuildWatch watch = new BuildWatch(files);
         Path directory = place.create();
+        if (!DevNode.claim(directory)) {
+            throw new CommandFailure(ExitCode.USAGE, "--directory: another process is using " + directory);
+        }
         LogSetup.tellOfNoPeers();
         StopSignal stop = StopSignal.install();
         try (DevNode node =

@@ -39,7 +39,7 @@ record Build(ApplicationJars jars, List<Service> services, Set<String> looseFile
     /**
      * Loads private copies of the files.
      *
-     * @param scratch a directory that exists only during the call
+     * @param scratch a directory that the call deletes
      * @param earlierFiles the {@link #looseFiles} of the build that serves
      */
     static Build load(BuildFiles files, Path scratch, Set<String> earlierFiles) throws IOException {

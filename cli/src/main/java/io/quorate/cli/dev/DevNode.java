@@ -31,6 +31,7 @@ import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.WriteConcern;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,6 +59,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DevNode implements Closeable {
     private static final Logger log = LoggerFactory.getLogger(DevNode.class);
+    private static final String CONFIGURATION = "n1.yaml";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /**
@@ -97,6 +99,16 @@ public final class DevNode implements Closeable {
         this.keepsData = keepsData;
     }
 
+    /** Returns true for only one of the processes that have found a directory empty. The others must neither use nor delete it. */
+    public static boolean claim(Path directory) throws IOException {
+        try {
+            Files.createFile(directory.resolve(CONFIGURATION));
+            return true;
+        } catch (FileAlreadyExistsException taken) {
+            return false;
+        }
+    }
+
     /** Forms the cluster with the first build. */
     public Started start(BuildFiles files) throws IOException {
         files.requireOutside(directory);
@@ -113,7 +125,7 @@ public final class DevNode implements Closeable {
     private Build load(BuildFiles files) throws IOException {
         Build build = Build.load(
                 files,
-                directory.resolve("build"),
+                Files.createTempDirectory(directory, "build"),
                 serving.map(Build::looseFiles).orElse(Set.of()));
         Set<String> known = serving.map(Build::absentClasses).orElse(Set.of());
         List<String> absent = build.absentClasses().stream()
@@ -366,7 +378,7 @@ public final class DevNode implements Closeable {
     }
 
     private void open() throws IOException {
-        Path file = directory.resolve("n1.yaml");
+        Path file = directory.resolve(CONFIGURATION);
         Files.write(
                 file,
                 List.of(

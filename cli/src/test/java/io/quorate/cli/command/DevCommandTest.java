@@ -44,6 +44,20 @@ class DevCommandTest {
         assertThat(file).exists();
     }
 
+    @Test
+    void onlyADirectoryThatDevHasMadeIsDeleted() throws Exception {
+        Path existing = Files.createDirectory(temp.resolve("existing"));
+        Path link = Files.createSymbolicLink(temp.resolve("link"), existing);
+        for (Path directory : List.of(existing, link, temp.resolve("new"))) {
+            CommandRun run = CommandRun.of("dev", "" + temp.resolve("none.jar"), "--directory", "" + directory);
+            assertThat(run.err()).contains("none.jar does not exist");
+        }
+
+        assertThat(existing).isEmptyDirectory();
+        assertThat(link).isSymbolicLink();
+        assertThat(temp.resolve("new")).doesNotExist();
+    }
+
     /** Reserves the ports as {@link FreePorts} does, by their UDP twins, so that no other test picks them. */
     private int firstOfFreePorts(int count) {
         return Stream.generate(() -> FreePorts.pick(1).get(0))

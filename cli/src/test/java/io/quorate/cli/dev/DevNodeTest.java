@@ -240,8 +240,12 @@ class DevNodeTest {
     void keptDataIsNeverDeletedAndAnUnfinishedBuildIsReportedLate() throws Exception {
         compile(TABLES);
         BuildWatch watch = new BuildWatch(files);
+        Path own = Files.createDirectories(temp.resolve("node/build/own"));
+        assertThat(DevNode.claim(temp.resolve("node"))).isTrue();
+        assertThat(DevNode.claim(temp.resolve("node"))).as("a second process").isFalse();
         start(files, true);
         call("commands/Add");
+        assertThat(own).exists();
 
         compile(TABLES.replace("int total", "int count"));
         assertThat(steps(watch, 10)).singleElement().asString().contains("keeps serving", "--keep", "the field total");
