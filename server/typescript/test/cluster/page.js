@@ -61,6 +61,7 @@ async function show(notes, topic) {
       for (const note of update.result) add("owner", note.owner);
     } else {
       line.textContent = `${update.state}: ${update.error.message}`;
+      add("cause", `${topic} after ${Math.round(performance.now())} ms: ${update.error.message}`);
       if (update.error.code === "NO_ANSWER") add("interrupted", topic);
     }
   }

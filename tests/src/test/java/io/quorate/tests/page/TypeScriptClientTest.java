@@ -160,8 +160,9 @@ class TypeScriptClientTest {
             users.forEach((_, browser) -> awaitWatches(browser, "live:"));
             users.forEach((_, browser) -> browser.script("addToEach('before')"));
             users.forEach((name, browser) -> awaitWatches(browser, "live: login|" + name + " before"));
-            users.forEach(
-                    (_, browser) -> assertThat(browser.texts(".interrupted")).isEmpty());
+            users.forEach((_, browser) -> assertThat(browser.texts(".interrupted"))
+                    .as(() -> "the watches lost to " + browser.texts(".cause"))
+                    .isEmpty());
 
             nodes.kill(1);
             users.forEach((_, browser) -> browser.script("addToEach('after')"));
