@@ -137,24 +137,12 @@ public final class ClusterApi implements NodeModule {
                 routable(
                         read("GET", "shards/{shard}/openapi.json", Set.of(), CallApi::describe),
                         CallApi::describeRoute),
-                routable(
-                        data(
-                                "POST",
-                                OUTBOX + "receive",
-                                AccessRole.WRITER,
-                                Lane.KEYS,
-                                OutboxApi.RECEIVE_PARAMETERS,
-                                outboxes::receive),
-                        outboxes::receiveOfRoute),
-                routable(
-                        data(
-                                "POST",
-                                OUTBOX + "acknowledge",
-                                AccessRole.WRITER,
-                                Lane.KEYS,
-                                Set.of(),
-                                outboxes::acknowledge),
-                        outboxes::acknowledgeOfRoute),
+                outbox("receive", OutboxApi.RECEIVE_PARAMETERS, outboxes::receive),
+                outbox("acknowledge", Set.of(), outboxes::acknowledge),
+                outbox("fail", Set.of(), outboxes::fail),
+                outbox("release", Set.of(), outboxes::release),
+                outbox("extend", OutboxApi.EXTEND_PARAMETERS, outboxes::extend),
+                outbox("resend-rows", Set.of(), outboxes::resendRows),
                 routable(
                         write("POST", "shards/{shard}/transactions", KeyApi.WRITE_PARAMETERS, TransactionApi::run),
                         TransactionApi::ofRoute),
@@ -284,6 +272,13 @@ public final class ClusterApi implements NodeModule {
                 Lane.STREAMS,
                 parameters,
                 call -> gatewayAsync(call).thenCompose(cluster -> WatchApi.watch(cluster, call)));
+    }
+
+    private HttpRoute outbox(String action, Set<String> parameters, OutboxApi.Operation operation) {
+        DataOperation onShard = (shard, call) -> OutboxApi.onShard(operation, shard, call);
+        return routable(
+                data("POST", OUTBOX + action, AccessRole.WRITER, Lane.KEYS, parameters, onShard),
+                call -> OutboxApi.onRoute(operation, call));
     }
 
     private static DataOperation keyed(DataOperation operation) {

@@ -83,7 +83,7 @@ public record HttpRoute(
         return !method.equals("GET") && !(method.equals("POST") && role.equals(Optional.of(AccessRole.READER)));
     }
 
-    /** Returns whether this is the long poll of an outbox, which needs a writer's role but changes nothing. */
+    /** Returns whether this is the long poll of an outbox, whose answer may be dropped like a read's, because its events come again. */
     boolean receivesEvents() {
         return path.endsWith("/receive");
     }

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 /** Knows the routes whose path names a request of a service. A caller with permissions in place of a role can use no other route. */
 final class NamedRoutes {
     private static final String SERVICE = "/api/v1/shards/{shard}/";
-    private static final Pattern NAMED = Pattern.compile(
-            Pattern.quote(SERVICE) + "(commands|queries|watches|outboxes)/\\{(\\w+)}(/receive|/acknowledge)?");
+    private static final Pattern NAMED =
+            Pattern.compile(Pattern.quote(SERVICE) + "(commands|queries|watches|outboxes)/\\{(\\w+)}(/[a-z-]+)?");
 
     private NamedRoutes() {}
 

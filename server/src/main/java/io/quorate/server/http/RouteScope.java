@@ -27,6 +27,10 @@ enum RouteScope {
             SHARD + "/openapi.json",
             SHARD + "/outboxes/{outbox}/receive",
             SHARD + "/outboxes/{outbox}/acknowledge",
+            SHARD + "/outboxes/{outbox}/fail",
+            SHARD + "/outboxes/{outbox}/release",
+            SHARD + "/outboxes/{outbox}/extend",
+            SHARD + "/outboxes/{outbox}/resend-rows",
             SHARD + "/entries",
             SHARD + "/query");
     private static final Map<String, RouteScope> OPERATOR_ROUTES = Map.of(

@@ -5,6 +5,8 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.keys.Span;
 import io.quorate.tables.keys.StoreKeys;
+import io.quorate.tables.outbox.OutboxLoad;
+import io.quorate.tables.outbox.StoredOutbox;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
 import java.util.Optional;
@@ -18,14 +20,14 @@ final class Backlogs {
 
     static List<Backlog> of(Layout layout, StateView view, EmitTimes times) {
         return layout.catalogs().forTools().outboxes().stream()
-                .map(outbox -> of(outbox.name(), view, times))
-                .filter(it -> it.events() > 0
+                .map(outbox -> of(layout.outboxes().find(outbox.name()).orElseThrow(), view, times))
+                .filter(it -> it.events() + it.setAside() > 0
                         || !layout.isDropped(layout.outbox(it.outbox()).orElseThrow()))
                 .toList();
     }
 
-    private static Backlog of(String outbox, StateView view, EmitTimes times) {
-        Bytes prefix = StoreKeys.prefix(StoreKeys.EVENTS, outbox);
+    private static Backlog of(StoredOutbox outbox, StateView view, EmitTimes times) {
+        Bytes prefix = outbox.events();
         long[] count = {0};
         long[] oldest = {Long.MAX_VALUE};
         Span.of(prefix, 0).scan(view, (key, event) -> {
@@ -34,10 +36,16 @@ final class Backlogs {
             oldest[0] = Math.min(oldest[0], id.integer());
             return ++count[0] < MAX_COUNTED;
         });
+        // The stored counts lack the events from below feature level 14, and include another shard's until a split's
+        // trim.
+        OutboxLoad load = OutboxLoad.of(outbox, view);
+        boolean stopped = count[0] == MAX_COUNTED;
         return new Backlog(
-                outbox,
-                count[0],
-                count[0] == MAX_COUNTED,
-                count[0] == 0 ? Optional.empty() : times.millisOf(oldest[0]));
+                outbox.name(),
+                stopped ? Math.max(MAX_COUNTED, load.events()) : count[0],
+                stopped && load.events() <= MAX_COUNTED,
+                count[0] == 0 ? Optional.empty() : times.millisOf(oldest[0]),
+                load.setAside(),
+                load.percent());
     }
 }

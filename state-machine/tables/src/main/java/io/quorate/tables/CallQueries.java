@@ -81,7 +81,7 @@ final class CallQueries {
                             bytes,
                             kind == Kind.QUERY_ALL
                                     ? List.of()
-                                    : schema.routingKeys(RoutingKeys.ofRequest(bytes), request),
+                                    : schema.rowKeys().routingKeys(RoutingKeys.ofRequest(bytes), request),
                             kind == Kind.COMMAND ? fields.omitted() : OmittedFields.NONE);
         } catch (RuntimeException e) { // rowKeys() may throw anything.
             return invalid(call.name(), e);
@@ -109,7 +109,7 @@ final class CallQueries {
             Request<?> request = handler.get().decode(in);
             Bytes bytes = schema.encode(request);
             Bytes sent = RoutingKeys.ofRequest(call.request());
-            List<Bytes> keys = schema.routingKeys(RoutingKeys.ofRequest(bytes), request);
+            List<Bytes> keys = schema.rowKeys().routingKeys(RoutingKeys.ofRequest(bytes), request);
             boolean placed =
                     keys.get(0).equals(sent) && (!call.oneKey() || keys.stream().allMatch(sent::equals));
             return placed ? Optional.of(split.omitted().appendTo(bytes)) : Optional.empty();

@@ -3,7 +3,7 @@ package io.quorate.tables;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.Shape;
-import io.quorate.tables.keys.StoreKeys;
+import io.quorate.tables.outbox.StoredOutbox;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Reserved.Description;
 import io.quorate.tables.wire.Reserved.UnreadyIndex;
@@ -41,7 +41,7 @@ record Catalogs(Catalog stored, Catalog forClients, Catalog forTools) {
         Set<String> live =
                 stored.outboxes().stream().map(Catalog.OutboxInfo::name).collect(Collectors.toSet());
         Catalog shown = forTools.withOutboxes(outbox -> live.contains(outbox.name())
-                || StoreKeys.hasAtLeast(view, StoreKeys.prefix(StoreKeys.EVENTS, outbox.name()), 1));
+                || StoredOutbox.named(outbox.name()).hasEvents(view));
         return new Description(forClients, unready, Optional.of(shown).filter(it -> !it.equals(forClients)));
     }
 

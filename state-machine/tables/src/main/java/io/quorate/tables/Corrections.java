@@ -48,7 +48,8 @@ final class Corrections {
     }
 
     /** @throws Refusal with a code other than {@link Refusal#BAD_REQUEST}, which is that of a shard below feature level 13 */
-    static <R extends Record> Bytes apply(StoredTable<R> stored, Correction correction, StateTransaction transaction) {
+    static <R extends Record> Bytes apply(StoredTable<R> stored, Correction correction, Emitting changes) {
+        StateTransaction transaction = changes.transaction();
         if (!transaction.owns(RoutingKeys.of(correction.key(), 0))) {
             throw Refusal.of(Refusal.WRONG_SHARD, "the row belongs to another shard; name the route");
         }
@@ -58,7 +59,7 @@ final class Corrections {
             throw Refusal.of(Correction.ROW_CHANGED, "the row has changed since it was shown");
         }
         if (correction.row().isEmpty()) {
-            value.ifPresent(present -> stored.delete(transaction, key, present));
+            value.ifPresent(present -> changes.write(stored, key, () -> stored.delete(transaction, key, present)));
             return Bytes.EMPTY;
         }
         R row;
@@ -68,7 +69,7 @@ final class Corrections {
             throw Refusal.of(Refusal.BAD_VALUE, Refusal.reasonOf(e));
         }
         Bytes fields = stored.encode(row);
-        stored.put(transaction, key, row, fields);
+        changes.write(stored, key, () -> stored.put(transaction, key, row, fields));
         return fields;
     }
 

@@ -1,8 +1,10 @@
 package io.quorate.tables;
 
 import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.outbox.StoredOutbox;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -11,6 +13,7 @@ import java.util.function.UnaryOperator;
  * @param codecs knows the version of each added field
  * @param dropped the version that dropped an index
  * @param importsSince the first version that accepts imports
+ * @param limits in the order of their versions
  * @param options the first version of each of the catalog's options
  * @param changes the renames and drops of tables, outboxes and requests
  */
@@ -24,14 +27,47 @@ record Declarations(
         List<Handler.Declaration<?, ?>> requests,
         int importsSince,
         List<BackfillFunction<?>> backfills,
+        List<OutboxLimit> limits,
         Map<String, Integer> options,
         PartChanges changes) {
 
     record BackfillFunction<R extends Record>(Table<?, R> table, int version, UnaryOperator<R> function) {
+        private static final String SUFFIX = ".backfill";
+
         /** Its name among the options of the catalog. */
         String option() {
-            return table + ": version(" + version + ").backfill";
+            return table + ": version(" + version + ")" + SUFFIX;
         }
+
+        static boolean isOption(String option) {
+            return option.endsWith(SUFFIX);
+        }
+    }
+
+    record OutboxLimit(Outbox<?> outbox, int version, StoredOutbox.Limit limit) {
+        /** Its name among the options of the catalog. */
+        String option() {
+            return outbox + ", " + limit.events() + " events, " + limit.bytes() + " bytes: version(" + version
+                    + ").limitOutbox";
+        }
+    }
+
+    StoredOutbox.Limit limitOf(Outbox<?> outbox, int version) {
+        return limits.reversed().stream()
+                .filter(it -> it.outbox().equals(outbox) && it.version() <= version)
+                .map(OutboxLimit::limit)
+                .findFirst()
+                .orElse(StoredOutbox.Limit.DEFAULT);
+    }
+
+    /** Returns the names of the outboxes that get a table's changes in a version. */
+    List<String> capturesOf(Table<?, ?> table, int version) {
+        return outboxes.keySet().stream()
+                .filter(outbox -> outbox.table.equals(Optional.of(table)))
+                .filter(outbox -> outboxes.get(outbox) <= version && !changes.isDropped(outbox, version))
+                .map(Outbox::name)
+                .sorted()
+                .toList();
     }
 
     Declarations lenient() {
@@ -45,6 +81,7 @@ record Declarations(
                 requests,
                 importsSince,
                 backfills,
+                limits,
                 options,
                 changes);
     }

@@ -32,6 +32,7 @@ final class Layout {
     private final Map<Class<?>, Handler<?, ?>> byClass = new HashMap<>();
     private final Map<String, StoredTable<?>> tablesByName = new HashMap<>();
     private final List<Index<?>> indexes;
+    private final DeclaredOutboxes outboxes;
     private final Catalogs catalogs;
     private final Catalog catalog;
     private final Bytes head;
@@ -68,6 +69,7 @@ final class Layout {
                 events.put(outbox, codecs(since).of(outbox.eventType));
             }
         });
+        this.outboxes = new DeclaredOutboxes(declared, this);
         this.catalogs = Catalogs.of(declared, version);
         this.catalog = catalogs.stored();
         this.head = StoredCatalog.headOf(catalog);
@@ -98,7 +100,16 @@ final class Layout {
         Codecs codecs = codecs(since);
         String name = declared.changes().nameAt(table, version);
         return new StoredTable<>(
-                table, name, codecs, codecs.key(table.keyType), rows, own, since <= version, timers, backfills);
+                table,
+                name,
+                codecs,
+                codecs.key(table.keyType),
+                rows,
+                own,
+                since <= version,
+                timers,
+                backfills,
+                declared.capturesOf(table, version));
     }
 
     private <R extends Record> Backfill<R> bind(Declarations.BackfillFunction<R> backfill, List<Index<R>> own) {
@@ -131,6 +142,10 @@ final class Layout {
 
     Catalog catalog() {
         return catalog;
+    }
+
+    DeclaredOutboxes outboxes() {
+        return outboxes;
     }
 
     Catalogs catalogs() {

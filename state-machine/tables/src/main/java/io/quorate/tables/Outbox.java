@@ -1,34 +1,38 @@
 package io.quorate.tables;
 
 import io.quorate.tables.codec.Codecs;
-import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.keys.StoreKeys;
-import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
+import java.lang.reflect.Type;
+import java.util.Optional;
 
 /**
  * Declares a queue of events for the world outside the shard. A handler {@linkplain Writes#emit emits} an event, which is stored if and only
  * if the command's writes are. A {@linkplain TableClient#relay relay} later passes it to a receiver, and deletes it once that has returned.
  *
- * <p>Each event is delivered at least once, also through failovers and splits. The first deliveries of the events with one routing key are in
- * the order of their commands. A repeat may come at any later time, so the receiver should check {@link Event#id}. Events stay in the shard
- * for as long as no relay delivers them.
+ * <p>Each event is delivered at least once, also through failovers and splits. The events with one routing key go to one consumer at a time, in
+ * the order of their commands. A repeat may come at any later time, so the receiver should check {@link Event#id}. An event that keeps
+ * failing is set aside for an operator, and the later ones of its key then go on. Events stay in the shard for as long as no relay delivers them, up to a
+ * {@linkplain Schema.Builder#limitOutbox limit}.
  *
  * @param <E> the event
  */
 @Stable
 public final class Outbox<E extends Record> {
-    final Class<E> eventType;
+    final Type eventType;
     final Bytes prefix;
+
+    /** The table whose changes are the events. */
+    final Optional<Table<?, ?>> table;
 
     private final String name;
 
-    private Outbox(String name, Class<E> eventType) {
+    Outbox(String name, Type eventType, Optional<Table<?, ?>> table) {
         this.name = name;
         this.eventType = eventType;
         this.prefix = StoreKeys.prefix(StoreKeys.EVENTS, name);
-        KeyFields.checkRoutingField(eventType, Codecs.NEWEST.of(eventType).shape());
+        this.table = table;
     }
 
     /**
@@ -38,20 +42,27 @@ public final class Outbox<E extends Record> {
      * @param event a record whose first field is its routing key. For several kinds of events, give it a field that is a sealed interface
      */
     public static <E extends Record> Outbox<E> of(String name, Class<E> event) {
-        return new Outbox<>(name, event);
+        Outbox<E> outbox = new Outbox<>(name, event, Optional.empty());
+        KeyFields.checkRoutingField(event, Codecs.NEWEST.of(event).shape());
+        return outbox;
     }
 
     public String name() {
         return name;
     }
 
-    Bytes storeKey(Bytes event, long revision, int position) {
-        return new TupleWriter()
-                .raw(prefix)
-                .string(RoutingKeys.of(event, 0).utf8())
-                .integer(revision)
-                .integer(position)
-                .toBytes();
+    /** Two outboxes are equal if they were declared in the same way. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Outbox<?> that
+                && name.equals(that.name)
+                && eventType.equals(that.eventType)
+                && table.equals(that.table);
+    }
+
+    @Override
+    public int hashCode() {
+        return name.hashCode();
     }
 
     @Override

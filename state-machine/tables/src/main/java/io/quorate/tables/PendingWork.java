@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.keys.Span;
 import io.quorate.tables.messages.MessageRequests;
+import io.quorate.tables.outbox.StoredOutbox;
 import io.quorate.wal.log.Bytes;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ final class PendingWork {
 
     private enum Kind {
         EVENTS("pending events", "let a relay deliver them"),
+        SET_ASIDE("set-aside events", "resolve them with 'quorate tables outbox'"),
         MESSAGES("pending messages", "wait for their delivery"),
         REFUSED("refused messages", "resolve them with 'quorate tables refused'"),
         TIMERS("pending timers", "let them fire, or cancel them");
@@ -55,7 +57,7 @@ final class PendingWork {
             String drop = "version " + version + " drops ";
             if (part instanceof Table<?, ?> table) {
                 work.tables.put(table.prefix, drop + "table " + changes.nameAt(table, version));
-            } else if (part instanceof Outbox<?> outbox) {
+            } else if (part instanceof Outbox<?> outbox && outbox.table.isEmpty()) { // Changes never run out.
                 work.countEvents(drop + outbox, outbox, view);
             } else if (part instanceof Class<?> type) {
                 work.commands.put(
@@ -80,6 +82,8 @@ final class PendingWork {
 
     private void countEvents(String part, Outbox<?> outbox, StateView view) {
         Span.of(outbox.prefix, 0).scan(view, (key, event) -> count(part, Kind.EVENTS) > 0);
+        Span.of(StoredOutbox.named(outbox.name()).setAside(), 0)
+                .scan(view, (key, event) -> count(part, Kind.SET_ASIDE) > 0);
     }
 
     private void countRequest(Bytes request, Kind kind) {

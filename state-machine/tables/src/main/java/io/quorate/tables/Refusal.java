@@ -26,7 +26,7 @@ public final class Refusal extends RuntimeException {
     /** The request needs an index that cannot be read yet, and may succeed later. */
     public static final String INDEX_NOT_READY = "index-not-ready";
 
-    /** The shard has too many undelivered messages to {@linkplain Writes#send send} another. The request may succeed later. */
+    /** The shard has too many undelivered messages to {@linkplain Writes#send send} another, or an outbox is full. The request may succeed later. */
     public static final String BACKLOG_FULL = "backlog-full";
     /** The key that seals the cursors of pages has not reached the node or the shard yet. The request may succeed later. */
     public static final String CURSOR_NOT_READY = "cursor-not-ready";

@@ -6,6 +6,7 @@ import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.wire.CallQuery;
+import io.quorate.tables.wire.OutboxRequests;
 import io.quorate.tables.wire.RefusalText;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.ShapedQuery;
@@ -38,6 +39,8 @@ final class RequestPermissions {
     static Optional<Permission> ofCommand(Bytes command) {
         if (!command.startsWith(Reserved.MARK)) {
             return Optional.of(Permission.command(new TupleReader(command).string()));
+        } else if (OutboxRequests.isOne(command)) {
+            return ofOutbox(command);
         }
         return command.startsWith(ACKNOWLEDGE) && Reserved.decode(command) instanceof Reserved.Acknowledge done
                 ? Optional.of(Permission.outbox(done.outbox()))
@@ -50,12 +53,20 @@ final class RequestPermissions {
             return Optional.of(Permission.query(new TupleReader(plain).string()));
         } else if (query.equals(CheckedCommands.DESCRIBE)) {
             return Optional.of(Permission.DESCRIPTION);
+        } else if (OutboxRequests.isOne(query)) {
+            return ofOutbox(query);
         } else if (query.startsWith(CallQuery.START)) {
             return ofQuestion(schema, CallQuery.decode(query).question());
         }
         return query.startsWith(READ_EVENTS) && Reserved.decode(query) instanceof Reserved.ReadEvents read
                 ? Optional.of(Permission.outbox(read.outbox()))
                 : Optional.empty();
+    }
+
+    private static Optional<Permission> ofOutbox(Bytes request) {
+        return Optional.of(OutboxRequests.decode(request))
+                .filter(decoded -> !(decoded instanceof OutboxRequests.OfOperator))
+                .map(decoded -> Permission.outbox(decoded.outbox()));
     }
 
     private static Optional<Permission> ofQuestion(Schema schema, CallQuery.Question question) {

@@ -7,12 +7,17 @@ import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.keys.Revisions;
 import io.quorate.tables.keys.Span;
 import io.quorate.tables.keys.StoreKeys;
+import io.quorate.tables.outbox.Outboxes;
+import io.quorate.tables.outbox.StoredOutbox;
+import io.quorate.tables.wire.EventKey;
+import io.quorate.tables.wire.OutboxRequests;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.Reserved.Description;
 import io.quorate.tables.wire.Reserved.Inserted;
 import io.quorate.tables.wire.Reserved.Problem;
 import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.tables.wire.RoutingKeys;
+import io.quorate.tables.wire.StoredEvent;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.util.ArrayList;
@@ -20,11 +25,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Answers the {@link Reserved} requests. Each method throws {@link CodecException} or {@link Refusal} for a bad one. */
 final class ReservedRequests {
-    private static final int EVENTS_PER_PAGE = 256;
-
     private ReservedRequests() {}
 
     static Bytes query(Layout layout, Reserved query, StateView view, EmitTimes times) {
@@ -42,22 +46,33 @@ final class ReservedRequests {
         } else if (query instanceof Reserved.ReadRows read) {
             Bytes prefix = layout.table(read.table()).table().prefix;
             Bytes start = StoreKeys.join(prefix, read.keyPrefix());
-            return page(Span.of(prefix, 0).between(start, TupleWriter.endOf(start)), read.after(), read.limit(), view);
+            return page(
+                    Span.of(prefix, 0).between(start, TupleWriter.endOf(start)),
+                    read.after(),
+                    read.limit(),
+                    view,
+                    row -> row);
         } else if (query instanceof Reserved.ReadEvents read) {
             // A relay may be deployed before the version that adds its outbox.
             Bytes prefix = StoreKeys.prefix(StoreKeys.EVENTS, read.outbox());
-            return page(Span.of(prefix, 0), read.after(), EVENTS_PER_PAGE, view);
+            return page(
+                    Span.of(prefix, 0),
+                    read.after(),
+                    OutboxRequests.MAX_EVENTS,
+                    view,
+                    stored -> StoredEvent.decode(stored).value());
         }
         throw new CodecException("a reserved command was sent as a query");
     }
 
-    private static Bytes page(Span span, Optional<Bytes> after, int limit, StateView view) {
+    private static Bytes page(Span span, Optional<Bytes> after, int limit, StateView view, UnaryOperator<Bytes> shown) {
         Optional<Bytes> key = after.map(tail -> StoreKeys.join(span.prefix(), tail));
         if (key.isPresent() && !span.contains(key.get())) {
             throw new CodecException("the key to continue after is outside the range");
         }
-        return RawPage.CODEC.encode(
-                key.map(span::after).orElse(span).page(view, Cursors.checkedLimit(limit), (any, row) -> row));
+        return RawPage.CODEC.encode(key.map(span::after)
+                .orElse(span)
+                .page(view, Cursors.checkedLimit(limit), (any, row) -> shown.apply(row)));
     }
 
     static void validate(Layout layout, Reserved command) {
@@ -84,9 +99,20 @@ final class ReservedRequests {
     }
 
     /** @param command has passed {@link #validate} */
-    static Bytes apply(Layout layout, Reserved command, LogEntry entry, StateTransaction transaction) {
+    static Bytes apply(Reserved command, LogEntry entry, Emitting changes) {
+        Layout layout = changes.layout();
+        StateTransaction transaction = changes.transaction();
         if (SchemaEdits.isAdoption(layout, command)) {
             return Bytes.EMPTY;
+        } else if (command instanceof Reserved.Acknowledge done
+                && changes.emitter().isBounded()) {
+            List<EventKey> events = done.keys().stream()
+                    .flatMap(key -> EventKey.tryDecode(key).stream())
+                    .toList();
+            return apply(
+                    new OutboxRequests.Settle(done.outbox(), 0, OutboxRequests.Verdict.DONE, events, ""),
+                    entry,
+                    changes);
         } else if (command instanceof Reserved.Acknowledge done) {
             Bytes prefix = layout.outbox(done.outbox()).orElseThrow().prefix;
             done.keys().forEach(key -> transaction.delete(StoreKeys.join(prefix, key)));
@@ -95,7 +121,19 @@ final class ReservedRequests {
         Reserved.Insert insert =
                 command instanceof Reserved.InsertPart part ? gather(part, transaction) : (Reserved.Insert) command;
         Revisions.beforeImport(layout.catalog(), entry, transaction);
-        return Inserted.CODEC.encode(insert(layout.table(insert.table()), insert.rows(), transaction));
+        return Inserted.CODEC.encode(insert(layout.table(insert.table()), insert.rows(), changes));
+    }
+
+    static void validate(Layout layout, OutboxRequests.Request command) {
+        Outbox<?> outbox =
+                layout.outbox(command.outbox()).orElseThrow(() -> layout.unknown("outbox", command.outbox()));
+        Outboxes.validate(layout.outboxes().of(outbox), outbox.table.isPresent(), command);
+    }
+
+    /** @param command has passed {@link #validate(Layout, OutboxRequests.Request)} */
+    static Bytes apply(OutboxRequests.Request command, LogEntry entry, Emitting changes) {
+        StoredOutbox outbox = changes.layout().outboxes().find(command.outbox()).orElseThrow();
+        return Outboxes.apply(outbox, command, entry, changes.emitter(), changes.transaction());
     }
 
     /** Keeps a part, and returns no row until the last one. The first part drops what an interrupted import has left. */
@@ -142,8 +180,8 @@ final class ReservedRequests {
         return new Reserved.Placed(changed);
     }
 
-    private static <R extends Record> Inserted insert(
-            StoredTable<R> stored, List<Bytes> rows, StateTransaction transaction) {
+    private static <R extends Record> Inserted insert(StoredTable<R> stored, List<Bytes> rows, Emitting changes) {
+        StateTransaction transaction = changes.transaction();
         Table<?, R> table = stored.table();
         List<Integer> foreign = new ArrayList<>();
         int inserted = 0;
@@ -159,7 +197,7 @@ final class ReservedRequests {
                 } else if (vacancy.isTaken(key)) {
                     present++;
                 } else {
-                    stored.put(transaction, key, row, value);
+                    changes.write(stored, key, () -> stored.put(transaction, key, row, value));
                     inserted++;
                 }
             } catch (CodecException | Refusal bad) {

@@ -4,10 +4,10 @@ import io.quorate.tables.Handler.Kind;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.keys.StoreKeys;
+import io.quorate.tables.outbox.StoredOutbox;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
-import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ public final class Schema {
     private final Declarations declared;
     private final int oldestVersion;
     private final List<Layout> layouts;
-    private final Map<Class<?>, List<Table<?, ?>>> tablesByKey;
+    private final RowKeys rowKeys;
     private final Map<String, String> firstNames = new HashMap<>();
 
     /** Knows the newest version, and skips the fields that an even newer shard has added to a result or an event. */
@@ -70,7 +70,7 @@ public final class Schema {
                 .mapToObj(each -> new Layout(declared, each))
                 .toList();
         this.forClients = new Layout(declared.lenient(), version);
-        this.tablesByKey = declared.tables().keySet().stream().collect(Collectors.groupingBy(table -> table.keyType));
+        this.rowKeys = new RowKeys(declared.tables().keySet());
         for (Handler.Declaration<?, ?> request : declared.requests()) {
             List<String> names = declared.changes().names(request.type());
             names.forEach(name -> firstNames.put(name, names.get(0)));
@@ -163,40 +163,8 @@ public final class Schema {
         return forClients;
     }
 
-    /** Returns the store's keys for {@link Request#rowKeys}, in each table that has such a key. */
-    List<Bytes> storeKeys(Request<?> request) {
-        List<Bytes> keys = new ArrayList<>();
-        for (Record key : request.rowKeys()) {
-            tablesOf(key).forEach(table -> keys.add(storeKey(table, key)));
-        }
-        return keys;
-    }
-
-    /** Returns the routing key of a request's first field, and those of its rows. */
-    List<Bytes> routingKeys(Bytes first, Request<?> request) {
-        List<Bytes> keys = new ArrayList<>(List.of(first));
-        for (Record key : request.rowKeys()) {
-            Table<?, ?> table = tablesOf(key).get(0);
-            keys.add(RoutingKeys.of(storeKey(table, key), table.prefix.length()));
-        }
-        return keys;
-    }
-
-    private static Bytes storeKey(Table<?, ?> table, Record key) {
-        try {
-            return table.storeKey(key);
-        } catch (Refusal bad) {
-            throw new IllegalArgumentException(bad.getMessage(), bad);
-        }
-    }
-
-    private List<Table<?, ?>> tablesOf(Record key) {
-        List<Table<?, ?>> tables = tablesByKey.get(key.getClass());
-        if (tables == null) {
-            throw new IllegalArgumentException(
-                    "rowKeys() has returned a " + key.getClass().getSimpleName() + ", which is the key of no table");
-        }
-        return tables;
+    RowKeys rowKeys() {
+        return rowKeys;
     }
 
     /** Collects the declarations, each for the version that was named last. A mistake causes an {@link IllegalArgumentException}. */
@@ -210,6 +178,7 @@ public final class Schema {
         private final Map<Outbox<?>, Integer> outboxes = new HashMap<>();
         private final List<Handler.Declaration<?, ?>> requests = new ArrayList<>();
         private final List<Declarations.BackfillFunction<?>> backfills = new ArrayList<>();
+        private final List<Declarations.OutboxLimit> limits = new ArrayList<>();
         private final Map<String, Integer> options = new HashMap<>();
         private final PartChanges.Builder changes = new PartChanges.Builder();
         private Codecs codecs = Codecs.NEWEST;
@@ -270,9 +239,28 @@ public final class Schema {
             return this;
         }
 
+        /** Adds an outbox for the events of handlers, or one for the {@linkplain Table#changes changes} of a table that was added before. */
         public Builder outbox(Outbox<?> outbox) {
+            outbox.table.ifPresent(table -> {
+                check(
+                        tables.containsKey(table) && !changes.hasDropped(table),
+                        "add " + table + " before its " + outbox);
+                options.put(outbox + ": " + table + ".changes", version);
+            });
             outboxes.put(named(outbox), version);
             changes.add(outbox, version);
+            return this;
+        }
+
+        /**
+         * Sets how much each shard keeps of an outbox from this version on. A command that emits to a full one is refused with {@link
+         * Refusal#BACKLOG_FULL}. The defaults are ten million events and 4 GiB.
+         */
+        public Builder limitOutbox(Outbox<?> outbox, long maxEvents, long maxBytes) {
+            check(outboxes.containsKey(outbox), "add " + outbox + " before its limit");
+            named("the limit of " + outbox + " in version " + version);
+            limits.add(new Declarations.OutboxLimit(outbox, version, new StoredOutbox.Limit(maxEvents, maxBytes)));
+            options.put(limits.getLast().option(), version);
             return this;
         }
 
@@ -320,6 +308,9 @@ public final class Schema {
          * let handlers use it only at earlier versions.
          */
         public Builder dropTable(Table<?, ?> table) {
+            outboxes.keySet().stream()
+                    .filter(outbox -> outbox.table.equals(Optional.of(table)))
+                    .forEach(outbox -> check(changes.hasDropped(outbox), "drop " + outbox + " before its " + table));
             changes.drop(table, version);
             indexes.keySet().stream()
                     .filter(index -> index.table == table)
@@ -327,7 +318,7 @@ public final class Schema {
             return this;
         }
 
-        /** Ends the emitting of events. The upgrade is refused while some are pending, and relays still get any that come after that check. */
+        /** Ends the emitting of events. Unless they are a table's changes, the upgrade is refused while some are pending. Relays still get the rest. */
         public Builder dropOutbox(Outbox<?> outbox) {
             changes.drop(outbox, version);
             return this;
@@ -371,7 +362,7 @@ public final class Schema {
 
         /**
          * Lets {@code quorate tables import} insert rows whose keys are absent, for anyone who may write to the shard. An import runs the
-         * rows' constructors and maintains the indexes, but runs no handler, and creates no timers or events.
+         * rows' constructors and maintains the indexes, but runs no handler, and creates no timers, and no events except {@linkplain Table#changes changes}.
          */
         public Builder allowImports() {
             importsSince = Math.min(importsSince, version);
@@ -469,6 +460,7 @@ public final class Schema {
                     List.copyOf(requests),
                     importsSince,
                     List.copyOf(backfills),
+                    List.copyOf(limits),
                     Map.copyOf(options),
                     changes.build());
             return new Schema(declared, oldestVersion, version);

@@ -6,6 +6,7 @@ import io.quorate.tables.codec.Shape;
 import io.quorate.tables.indexes.IndexEntries;
 import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.migrations.Migration;
+import io.quorate.tables.outbox.StoredOutbox;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Catalog.CommandInfo;
 import io.quorate.tables.wire.Catalog.IndexInfo;
@@ -98,7 +99,7 @@ public final class SchemaEdits {
         List<String> found = new ArrayList<>();
         for (TableInfo table : stored.tables()) {
             conflict(table, own)
-                    .filter(_ -> hasAny(view, StoreKeys.ROWS, table.storedName()))
+                    .filter(_ -> StoreKeys.hasAtLeast(view, StoreKeys.prefix(StoreKeys.ROWS, table.storedName()), 1))
                     .ifPresent(why -> found.add("table " + table.name() + " has rows, and " + why));
         }
         for (OutboxInfo outbox : stored.outboxes()) {
@@ -107,7 +108,7 @@ public final class SchemaEdits {
                     .map(OutboxInfo::event)
                     .findAny();
             conflict(outbox.event(), event)
-                    .filter(_ -> hasAny(view, StoreKeys.EVENTS, outbox.name()))
+                    .filter(_ -> StoredOutbox.named(outbox.name()).hasEvents(view))
                     .ifPresent(why -> found.add("outbox " + outbox.name() + " has events, and " + why));
         }
         for (CommandInfo command : stored.commands()) {
@@ -139,13 +140,9 @@ public final class SchemaEdits {
         return own.isPresent() ? own.get().conflictWith(stored) : Optional.of("it was removed or renamed");
     }
 
-    private static boolean hasAny(StateView view, int kind, String name) {
-        return StoreKeys.hasAtLeast(view, StoreKeys.prefix(kind, name), 1);
-    }
-
     private static List<String> backfills(Catalog catalog) {
         return catalog.options().stream()
-                .filter(option -> !option.equals(Catalog.REFUSAL_CODES) && !option.equals(Catalog.REFUSE_ON_EXCEPTION))
+                .filter(Declarations.BackfillFunction::isOption)
                 .toList();
     }
 

@@ -6,16 +6,20 @@ import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.client.TypedShard;
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.route.Router;
 import io.quorate.statemachine.route.ShardSet;
+import io.quorate.tables.calls.TableService;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
@@ -31,11 +35,21 @@ interface Shards {
     /** Returns one of the shards, for a question that each can answer. */
     CompletableFuture<ShardClient> any();
 
-    /** An answer, and a handle that stays with the shard that has given it. */
-    record Answer(ShardClient shard, Bytes value) {}
+    /** Returns a handle to each shard that is known now, without asking any of them. */
+    CompletableFuture<Map<ShardId, ShardClient>> each();
 
-    /** Sends each shard a linearizable query of its own, and waits for the answers. The function may run on any thread. */
-    Map<ShardId, Answer> queryEach(Function<ShardId, Bytes> queries);
+    /** Does the same on a thread that may block. The map can be changed. */
+    Map<ShardId, ShardClient> eachAndWait();
+
+    /** Runs a request at each shard, and again at all shards after a split. It throws what a read of a route does. */
+    <T> Map<ShardId, T> atEach(Function<ShardClient, CompletableFuture<T>> request);
+
+    /** Waits for the end of a split, and returns the shards after it. */
+    default Set<ShardId> awaitHandOver() {
+        return atEach(shard ->
+                        shard.query(CheckedCommands.DESCRIBE, ReadConsistency.LINEARIZABLE, ReadPreference.PRIMARY))
+                .keySet();
+    }
 
     CompletableFuture<Collection<QueryResult>> queryAll(
             Bytes query, ReadConsistency consistency, ReadPreference preference);
@@ -77,10 +91,18 @@ interface Shards {
         }
 
         @Override
-        public Map<ShardId, Answer> queryEach(Function<ShardId, Bytes> queries) {
-            ShardId id = shard.id();
-            return Map.of(
-                    id, new Answer(shard, shard.queryAndWait(queries.apply(id)).value()));
+        public CompletableFuture<Map<ShardId, ShardClient>> each() {
+            return CompletableFuture.completedFuture(eachAndWait());
+        }
+
+        @Override
+        public Map<ShardId, ShardClient> eachAndWait() {
+            return new LinkedHashMap<>(Map.of(shard.id(), shard));
+        }
+
+        @Override
+        public <T> Map<ShardId, T> atEach(Function<ShardClient, CompletableFuture<T>> request) {
+            return Map.of(shard.id(), TableService.await(request.apply(shard)));
         }
 
         @Override
@@ -120,10 +142,21 @@ interface Shards {
         }
 
         @Override
-        public Map<ShardId, Answer> queryEach(Function<ShardId, Bytes> queries) {
-            return router.readAllAndWait(
-                    shard -> shard.query(queries.apply(shard.id()), ReadPreference.PRIMARY, shard.defaultTimeout())
-                            .thenApply(result -> new Answer(shard, result.value())));
+        public CompletableFuture<Map<ShardId, ShardClient>> each() {
+            if (router instanceof Router real) {
+                real.shards(); // This has the route read again, so that a later call finds the halves of a split.
+            }
+            return router.readAll(CompletableFuture::completedFuture);
+        }
+
+        @Override
+        public Map<ShardId, ShardClient> eachAndWait() {
+            return new LinkedHashMap<>(router.readAllAndWait(CompletableFuture::completedFuture));
+        }
+
+        @Override
+        public <T> Map<ShardId, T> atEach(Function<ShardClient, CompletableFuture<T>> request) {
+            return router.readAllAndWait(request);
         }
 
         @Override

@@ -52,6 +52,7 @@ final class StoredCatalog {
             } else {
                 foreignData(schema, transaction).ifPresent(StoredCatalog::halt);
             }
+            layout.outboxes().beginCaptures(head.map(StoredCatalog::versionIn).orElse(0), transaction);
             transaction.put(StoreKeys.HEAD, layout.head());
             transaction.put(StoreKeys.CATALOG, CODEC.encode(layout.catalog()));
         }

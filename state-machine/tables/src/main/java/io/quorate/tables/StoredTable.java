@@ -10,6 +10,7 @@ import io.quorate.tables.keys.MustHaltException;
 import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.migrations.Backfill;
 import io.quorate.tables.migrations.Migration;
+import io.quorate.tables.outbox.Captures;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.VersionSupport;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
  * @param exists false if a later version adds the table, which is then empty
  * @param timers whether the version has any timer
  * @param backfills those up to this version, the oldest first
+ * @param captures the names of the outboxes that get its changes
  */
 record StoredTable<R extends Record>(
         Table<?, R> table,
@@ -36,7 +38,8 @@ record StoredTable<R extends Record>(
         List<Index<R>> indexes,
         boolean exists,
         boolean timers,
-        List<Backfill<R>> backfills) {
+        List<Backfill<R>> backfills,
+        List<String> captures) {
 
     /** Names the table in a refusal, which must be the same in a build that knows no later name. */
     @Override
@@ -127,6 +130,9 @@ record StoredTable<R extends Record>(
     void rewrite(StateTransaction transaction, Bytes key, Bytes value, boolean mayMove) {
         R row = decode(value);
         Bytes newKey = table.fields.keyOf(table.prefix, row);
+        if (!captures.isEmpty() && (!newKey.equals(key) || isChangedByConstructor(row, value))) {
+            captures.forEach(outbox -> Captures.requireReset(outbox, transaction));
+        }
         if (newKey.equals(key)) {
             tryPut(transaction, key, row);
         } else if (mayMove && canMove(transaction, key, newKey)) {
@@ -144,6 +150,14 @@ record StoredTable<R extends Record>(
             } else {
                 undo.forEach(Runnable::run);
             }
+        }
+    }
+
+    private boolean isChangedByConstructor(R row, Bytes value) {
+        try {
+            return !rows.encode(row).equals(computed(value));
+        } catch (CodecException staysAsItIs) {
+            return false;
         }
     }
 

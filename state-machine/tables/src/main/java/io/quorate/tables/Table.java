@@ -8,6 +8,7 @@ import io.quorate.tables.keys.StoreKeys;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Declares a table: records that are ordered by a unique key. It holds no rows, so keep it in a constant, add it to a {@link Schema}, and pass
@@ -73,6 +74,16 @@ public final class Table<K extends Record, R extends Record> {
      */
     public Index<R> uniqueIndex(String name, String... fieldNames) {
         return new Index<>(name, this, List.of(fieldNames), true);
+    }
+
+    /**
+     * Declares an outbox of this table's inserts, updates and deletions, whatever causes them. Add it to a version of the schema with {@link
+     * Schema.Builder#outbox}. It also gets the rows that exist by then.
+     *
+     * @param name as for any outbox. Declare one for each copy of the table
+     */
+    public Outbox<Change<R>> changes(String name) {
+        return new Outbox<>(name, Codecs.generic(Change.class, rowType), Optional.of(this));
     }
 
     /** Selects all rows, in the order of their keys. */

@@ -17,8 +17,6 @@ import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.courier.JournalErasure;
 import io.quorate.tables.courier.MessageCourier;
-import io.quorate.tables.keys.StepRows;
-import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.messages.MessageReceiver;
 import io.quorate.tables.messages.MessageRequests;
 import io.quorate.tables.messages.RefusedMessages;
@@ -28,8 +26,8 @@ import io.quorate.tables.wire.EncodedCall;
 import io.quorate.tables.wire.FreeingCommands;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.OmittedFields;
+import io.quorate.tables.wire.OutboxRequests;
 import io.quorate.tables.wire.Reserved;
-import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Internal;
@@ -47,6 +45,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -75,6 +74,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
     final Schema schema;
     private final EmitTimes emitTimes = new EmitTimes();
     private final HandlerTimes times = new HandlerTimes();
+    private final ReplicaFacts replica = new ReplicaFacts();
     private final RowCheck rowCheck = new RowCheck();
     private final UnnamedKeys unnamedKeys;
     private final CursorKeys cursorKeys;
@@ -84,7 +84,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
         this.schema = Objects.requireNonNull(schema, "schema");
         this.unnamedKeys = new UnnamedKeys(schema);
         this.cursorKeys = new CursorKeys(schema);
-        this.queries = new TableQueries(schema, emitTimes, times, unnamedKeys, cursorKeys);
+        this.queries = new TableQueries(schema, emitTimes, times, unnamedKeys, cursorKeys, replica);
     }
 
     @Override
@@ -122,6 +122,8 @@ public class TableApplication implements Application, Inspectable, MessageSender
             Corrections.validate(layout, Correction.decode(command).orElseThrow());
         } else if (command.startsWith(CursorKeys.COMMAND)) {
             CursorKeys.keyIn(command);
+        } else if (OutboxRequests.isOne(command)) {
+            ReservedRequests.validate(layout, OutboxRequests.decode(command));
         } else if (command.startsWith(Reserved.MARK)) {
             ReservedRequests.validate(layout, Reserved.decode(command));
         } else {
@@ -175,15 +177,20 @@ public class TableApplication implements Application, Inspectable, MessageSender
         } else if (command.startsWith(Correction.START) && transaction.featureLevel() >= VersionSupport.SERVICES) {
             Correction correction = Correction.decode(command).orElseThrow();
             Corrections.validate(layout, correction);
-            return () -> Corrections.apply(layout.table(correction.table()), correction, transaction);
+            return () -> Corrections.apply(
+                    layout.table(correction.table()), correction, Emitting.of(layout, entry, transaction, emitTimes));
         } else if (command.startsWith(CursorKeys.COMMAND)
                 && transaction.featureLevel() >= VersionSupport.SAFE_DEFAULTS) {
             Bytes key = CursorKeys.keyIn(command);
             return () -> CursorKeys.store(key, transaction);
+        } else if (OutboxRequests.isOne(command) && layout.outboxes().areQueues(transaction.featureLevel())) {
+            OutboxRequests.Request request = OutboxRequests.decode(command);
+            ReservedRequests.validate(layout, request);
+            return () -> ReservedRequests.apply(request, entry, Emitting.of(layout, entry, transaction, emitTimes));
         } else if (command.startsWith(Reserved.MARK)) {
             Reserved reserved = Reserved.decode(command, transaction.featureLevel());
             ReservedRequests.validate(layout, reserved);
-            return () -> ReservedRequests.apply(layout, reserved, entry, transaction);
+            return () -> ReservedRequests.apply(reserved, entry, Emitting.of(layout, entry, transaction, emitTimes));
         }
         OmittedFields.Split split = OmittedFields.split(command, transaction.featureLevel());
         TupleReader in = new TupleReader(split.command());
@@ -319,6 +326,13 @@ public class TableApplication implements Application, Inspectable, MessageSender
     @Override
     public final void useFeatureLevel(IntSupplier level) {
         cursorKeys.useLevel(level);
+        replica.level = level;
+    }
+
+    @Internal
+    @Override
+    public final void useRenumbering(LongSupplier distance) {
+        replica.renumbering = Optional.of(distance);
     }
 
     @Internal
@@ -420,7 +434,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
         TupleReader in = OmittedFields.readerOf(command);
         try {
             Handler<?, ?> handler = schema.newest().command(in.string());
-            return handler.namesRows() ? schema.storeKeys(handler.decode(in)) : List.of();
+            return handler.namesRows() ? schema.rowKeys().storeKeys(handler.decode(in)) : List.of();
         } catch (IllegalArgumentException malformed) {
             return List.of();
         }
@@ -449,7 +463,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
             return List.of();
         }
         Bytes first = RoutingKeys.of(request, in.position());
-        return handler.namesRows() ? schema.routingKeys(first, handler.decode(in)) : List.of(first);
+        return handler.namesRows() ? schema.rowKeys().routingKeys(first, handler.decode(in)) : List.of(first);
     }
 
     @Override
@@ -461,27 +475,8 @@ public class TableApplication implements Application, Inspectable, MessageSender
     @Override
     public final Optional<Bytes> trim(
             LogEntry entry, Predicate<Bytes> keeps, Bytes from, StateTransaction transaction) {
-        Optional<Layout> layout = StoredCatalog.read(schema, transaction);
-        if (layout.isEmpty()) {
-            return Optional.empty();
-        }
-        Bytes start = from.isEmpty() ? StoreKeys.start(StoreKeys.ROWS) : from;
-        StepRows step = StepRows.read(transaction, start, StoreKeys.start(StoreKeys.ENTRIES));
-        for (RawRow row : step.rows()) {
-            TupleReader in = new TupleReader(row.key());
-            boolean event = in.integer() == StoreKeys.EVENTS;
-            String name = in.string();
-            if (keeps.test(RoutingKeys.of(row.key(), in.position()))) {
-                continue;
-            }
-            if (event) {
-                RefusedMessages.trimmed(transaction, row);
-                RefusedMessages.deleteEvent(transaction, row.key());
-            } else {
-                layout.get().table(name).delete(transaction, row.key(), row.row());
-            }
-        }
-        return step.next();
+        return StoredCatalog.read(schema, transaction)
+                .flatMap(layout -> Trims.step(layout, entry, keeps, from, transaction));
     }
 
     @Override

@@ -13,6 +13,9 @@ import io.quorate.statemachine.route.ShardSet;
 import io.quorate.tables.Delivery.Receiver;
 import io.quorate.tables.Handler.Kind;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.consumer.LeaseCommands;
+import io.quorate.tables.consumer.LeaseTerms;
+import io.quorate.tables.wire.OutboxRequests;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Stable;
@@ -23,12 +26,14 @@ import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import java.io.Closeable;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -49,9 +54,10 @@ public final class TableClient {
     private final CheckedCommands commands;
     private final ReadConsistency consistency;
     private final ReadPreference preference;
+    private final LeaseTerms terms;
 
     private TableClient(Schema schema, Shards shards, ReadConsistency consistency, ReadPreference preference) {
-        this(schema, shards, new CheckedCommands(schema), consistency, preference);
+        this(schema, shards, new CheckedCommands(schema), consistency, preference, LeaseTerms.DEFAULT);
     }
 
     private TableClient(
@@ -59,8 +65,10 @@ public final class TableClient {
             Shards shards,
             CheckedCommands commands,
             ReadConsistency consistency,
-            ReadPreference preference) {
+            ReadPreference preference,
+            LeaseTerms terms) {
         this.commands = commands;
+        this.terms = terms;
         this.schema = Objects.requireNonNull(schema, "schema");
         this.shards = shards;
         this.consistency = Objects.requireNonNull(consistency, "consistency");
@@ -107,7 +115,19 @@ public final class TableClient {
      * on all shards of a route stays linearizable.
      */
     public TableClient withReads(ReadConsistency newConsistency, ReadPreference newPreference) {
-        return new TableClient(schema, shards, commands, newConsistency, newPreference);
+        return new TableClient(schema, shards, commands, newConsistency, newPreference, terms);
+    }
+
+    /**
+     * Returns a client whose relays have another lease, or give up on an event at another point.
+     *
+     * @param lease how long the keys of a consumer that has died wait for another one. It is from 1 s to 1 h, and 30 s by default. A relay extends it
+     *     while the receiver works, up to twenty times its length
+     * @param maxAttempts an event is set aside when it has failed this often. The default of 100 takes about seven hours
+     */
+    public TableClient withDelivery(Duration lease, int maxAttempts) {
+        LeaseTerms other = new LeaseTerms(terms.maxEvents(), TimeUnit.MILLISECONDS.convert(lease), maxAttempts);
+        return new TableClient(schema, shards, commands, consistency, preference, other);
     }
 
     /**
@@ -118,7 +138,7 @@ public final class TableClient {
      */
     public TableClient as(User user) {
         return new TableClient(
-                schema, shards.forUser(Objects.requireNonNull(user, "user")), commands, consistency, preference);
+                schema, shards.forUser(Objects.requireNonNull(user, "user")), commands, consistency, preference, terms);
     }
 
     /**
@@ -193,13 +213,14 @@ public final class TableClient {
 
     /**
      * Passes each pending event to the receiver, on this thread, and deletes those for which it returns. If it throws, the later events of
-     * that routing key stay pending too, and those of the other keys are still delivered. The keys take turns, of up to 256 events.
+     * that routing key stay pending too, and those of the other keys are still delivered. The keys take turns, of up to 256 events. It leaves out the keys
+     * that another consumer has leased or paused. A failure counts as no attempt here, so the next call gets that event at once.
      *
      * @return the number of events that the receiver has accepted
      * @throws RuntimeException the receiver's first exception, at the end; or what {@link #call(Request)} throws
      */
     public <E extends Record> long deliver(Outbox<E> outbox, Consumer<? super Event<E>> receiver) {
-        return new Delivery<>(schema, shards, outbox, Receiver.ofEach(receiver)).deliverAll();
+        return new Delivery<>(schema, shards, outbox, Receiver.ofEach(receiver), terms).deliverAll();
     }
 
     /**
@@ -207,25 +228,26 @@ public final class TableClient {
      * events of each of its keys in order. If the receiver throws, it gets the batch again key by key, and only the keys that fail stay pending.
      */
     public <E extends Record> long deliverBatches(Outbox<E> outbox, Consumer<? super List<Event<E>>> receiver) {
-        return new Delivery<>(schema, shards, outbox, new Receiver<E>(receiver, true)).deliverAll();
+        return new Delivery<>(schema, shards, outbox, new Receiver<E>(receiver, true), terms).deliverAll();
     }
 
     /**
-     * {@linkplain #deliver Delivers} events until the result is closed or the scheduler shuts down. It polls five times a second while there
-     * are none, and logs a failure and tries again after a second. It calls the receiver for one event at a time. Several relays for one outbox
-     * are safe, but repeat more events. On a route it reads all shards together, so it pauses while any of them is unavailable.
+     * {@linkplain #deliver Delivers} events until the result is closed or the scheduler shuts down. Several relays and other consumers share the
+     * keys of one outbox. It calls the receiver for one event at a time. If that throws, the event comes again after a pause that grows from one second
+     * to five minutes, and is {@linkplain #withDelivery in the end} set aside. A shard that is down holds up no other.
      *
      * @return stops the relay after its current event, without waiting for that
      */
     public <E extends Record> Closeable relay(
             Outbox<E> outbox, Consumer<? super Event<E>> receiver, ScheduledExecutorService scheduler) {
-        return Relay.start(new Delivery<>(schema, shards, outbox, Receiver.ofEach(receiver)), scheduler)::stop;
+        return Relay.start(new Delivery<>(schema, shards, outbox, Receiver.ofEach(receiver), terms), scheduler)::stop;
     }
 
     /** Does what {@link #relay} does with the batches of {@link #deliverBatches}. */
     public <E extends Record> Closeable relayBatches(
             Outbox<E> outbox, Consumer<? super List<Event<E>>> receiver, ScheduledExecutorService scheduler) {
-        return Relay.start(new Delivery<>(schema, shards, outbox, new Receiver<E>(receiver, true)), scheduler)::stop;
+        return Relay.start(new Delivery<>(schema, shards, outbox, new Receiver<E>(receiver, true), terms), scheduler)
+                ::stop;
     }
 
     /**
@@ -246,15 +268,26 @@ public final class TableClient {
         return onLeader(outbox, new Receiver<E>(receiver, true), scheduler);
     }
 
+    /**
+     * Has every shard send all rows of a captured table again, as {@link Change.Kind#EXISTING}. It returns when the shards have noted that, and may be
+     * repeated.
+     *
+     * @throws RuntimeException what {@link #call(Request)} throws
+     */
+    public <R extends Record> void resendRows(Outbox<Change<R>> changes) {
+        Bytes command = new OutboxRequests.ResendRows(changes.name()).encode();
+        shards.atEach(shard -> LeaseCommands.appendToEach(shard, command));
+    }
+
     private <E extends Record> ShardListener onLeader(
             Outbox<E> outbox, Receiver<E> receiver, ScheduledExecutorService scheduler) {
         schema.forClients().events(outbox); // Fails now, and not at each election, if the schema lacks the outbox.
         return new ShardListener() {
-            private Optional<Relay> running = Optional.empty();
+            private Optional<Relay<E>> running = Optional.empty();
 
             @Override
             public void leadershipGained(FencingToken token) {
-                running = Optional.of(Relay.start(new Delivery<>(schema, shards, outbox, receiver), scheduler));
+                running = Optional.of(Relay.start(new Delivery<>(schema, shards, outbox, receiver, terms), scheduler));
             }
 
             @Override
@@ -300,7 +333,7 @@ public final class TableClient {
         @Override
         public List<Bytes> routingKeys() {
             if (routingKeys.isEmpty()) {
-                routingKeys = schema.routingKeys(RoutingKeys.ofRequest(bytes), request);
+                routingKeys = schema.rowKeys().routingKeys(RoutingKeys.ofRequest(bytes), request);
             }
             return routingKeys;
         }

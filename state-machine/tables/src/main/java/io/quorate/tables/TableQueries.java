@@ -6,9 +6,12 @@ import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.messages.MessageRequests;
+import io.quorate.tables.outbox.Outboxes;
+import io.quorate.tables.outbox.StoredOutbox;
 import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.EncodedCall;
 import io.quorate.tables.wire.Messages;
+import io.quorate.tables.wire.OutboxRequests;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.RowQuery;
 import io.quorate.tables.wire.ShapedQuery;
@@ -20,7 +23,12 @@ import java.util.function.Supplier;
 
 /** Answers the queries of a {@link TableApplication}: the reserved ones itself, and the others through their handlers. Thread-safe. */
 record TableQueries(
-        Schema schema, EmitTimes emitTimes, HandlerTimes times, UnnamedKeys unnamedKeys, CursorKeys cursorKeys) {
+        Schema schema,
+        EmitTimes emitTimes,
+        HandlerTimes times,
+        UnnamedKeys unnamedKeys,
+        CursorKeys cursorKeys,
+        ReplicaFacts replica) {
     Bytes answer(Bytes query, Caller caller, StateView view) {
         Optional<TracedQuery> traced = TracedQuery.decode(query);
         if (traced.isPresent()) {
@@ -92,6 +100,12 @@ record TableQueries(
             return RequestPermissions.catalog(layout, view);
         } else if (query.startsWith(RowQuery.START)) {
             return RowQueries.answer(layout, query, view);
+        } else if (OutboxRequests.isOne(query)) {
+            OutboxRequests.Request request = OutboxRequests.decode(query);
+            // A consumer may be deployed before the version that adds its outbox.
+            StoredOutbox outbox =
+                    layout.outboxes().find(request.outbox()).orElseGet(() -> StoredOutbox.named(request.outbox()));
+            return Outboxes.query(outbox, request, replica.at(layout), view);
         } else if (query.startsWith(Messages.START)) {
             return MessageRequests.query(
                     layout.catalog(), Messages.decode(query).orElseThrow(), view);

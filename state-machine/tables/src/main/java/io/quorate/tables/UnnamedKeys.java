@@ -21,7 +21,9 @@ final class UnnamedKeys {
     KeyUse useBy(Handler<?, ?> handler, Bytes encoded, Request<?> request) {
         try {
             return listener.map(reports -> KeyUse.reporting(
-                            handler.name(), schema.routingKeys(RoutingKeys.ofRequest(encoded), request), reports))
+                            handler.name(),
+                            schema.rowKeys().routingKeys(RoutingKeys.ofRequest(encoded), request),
+                            reports))
                     .orElse(KeyUse.IGNORED);
         } catch (RuntimeException unnamed) { // A node applies a command whose keys cannot be named, so a test must too.
             return KeyUse.IGNORED;

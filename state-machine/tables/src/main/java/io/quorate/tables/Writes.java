@@ -3,7 +3,6 @@ package io.quorate.tables;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.Timers;
 import io.quorate.tables.codec.CodecException;
-import io.quorate.tables.keys.Revisions;
 import io.quorate.tables.messages.MessageRequests;
 import io.quorate.tables.messages.Sending;
 import io.quorate.tables.wire.RoutingKeys;
@@ -47,8 +46,7 @@ public final class Writes extends Reads {
     private final CommandContext context;
     private final boolean checksOwnership;
     final Sending sending;
-    private long eventRevision;
-    private int events;
+    private Emitting emitting;
 
     @SuppressWarnings("checkstyle:ParameterNumber") // It only holds them.
     Writes(
@@ -101,7 +99,11 @@ public final class Writes extends Reads {
             throw Refusal.of(Refusal.BAD_VALUE, "a row of " + stored + " exceeds " + MAX_ROW_BYTES + " bytes");
         }
         context.erasures.check(stored, key, value, transaction);
-        stored.put(transaction, key, row, value);
+        if (stored.captures().isEmpty()) {
+            stored.put(transaction, key, row, value);
+        } else {
+            emitting().write(stored, key, () -> stored.put(transaction, key, row, value));
+        }
         return row;
     }
 
@@ -112,7 +114,8 @@ public final class Writes extends Reads {
         checkOwnsRow(storeKey, table.prefix);
         Optional<Bytes> value = transaction.get(storeKey);
         value.ifPresent(present -> context.erasures.deleted(stored, storeKey, present));
-        value.ifPresent(present -> stored.delete(transaction, storeKey, present));
+        value.ifPresent(
+                present -> emitting().write(stored, storeKey, () -> stored.delete(transaction, storeKey, present)));
         return value.isPresent();
     }
 
@@ -156,20 +159,30 @@ public final class Writes extends Reads {
         return transaction.timers().cancel(id);
     }
 
-    /** Stores an event for the outbox's relay. */
+    /**
+     * Stores an event for the outbox's consumers.
+     *
+     * @throws Refusal if it takes more than 8 MiB, or its routing key more than 32 KiB; or with {@link Refusal#BACKLOG_FULL}, after which a timer or
+     *     a message is tried again
+     */
     public <E extends Record> void emit(Outbox<E> outbox, E event) {
         layout.checkNotDropped(outbox);
+        if (outbox.table.isPresent()) {
+            throw new IllegalStateException(outbox + " gets only the changes of " + outbox.table.get());
+        }
         Bytes value = encoded(outbox, () -> layout.events(outbox).encode(event));
-        if (events == 0) {
-            eventRevision = Revisions.ofEvents(revision(), entry, transaction);
+        emitting().emit(outbox, event, value, ownedRoutingKey(value, Bytes.EMPTY));
+    }
+
+    private Emitting emitting() {
+        if (emitting == null) {
+            emitting = new Emitting(
+                    layout,
+                    transaction,
+                    Emitting.emitter(layout, entry, transaction, this::revision, emitTimes),
+                    this::passing);
         }
-        Bytes key = outbox.storeKey(value, eventRevision, events);
-        ownedRoutingKey(key, outbox.prefix);
-        transaction.put(key, value);
-        if (events++ == 0) {
-            Revisions.emitted(eventRevision, transaction);
-            emitTimes.note(eventRevision, transaction.wallClockMillis(entry));
-        }
+        return emitting;
     }
 
     /**

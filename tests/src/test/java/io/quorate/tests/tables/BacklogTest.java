@@ -35,7 +35,7 @@ class BacklogTest {
 
     @Test
     void aBacklogHasTheAgeOfItsOldestEventWhicheverKeyThatHas() {
-        assertThat(backlog(shard)).isEqualTo(new Backlog("notices", 0, false, Optional.empty()));
+        assertThat(backlog(shard)).isEqualTo(new Backlog("notices", 0, false, Optional.empty(), 0, 0));
         library.call(new Announce("z", List.of("one", "two")));
         shard.advanceTime(Duration.ofSeconds(70));
         library.call(new Announce("a", List.of("three")));
@@ -61,7 +61,7 @@ class BacklogTest {
 
         assertThat(ageSeconds().orElseThrow()).isBetween(1097L, 1099L);
         shard.restart();
-        assertThat(backlog(shard)).isEqualTo(new Backlog("notices", 1099, false, Optional.empty()));
+        assertThat(backlog(shard)).isEqualTo(new Backlog("notices", 1099, false, Optional.empty(), 0, 0));
     }
 
     @Test

@@ -165,7 +165,7 @@ class OutboxTest {
             texts.add(event.value().text());
         });
 
-        assertThat(texts).containsExactly("one", "two", "one", "two");
+        assertThat(texts).containsExactly("one", "two");
         assertThat(deliver(route)).isEmpty();
     }
 
@@ -214,9 +214,13 @@ class OutboxTest {
         library.call(new Announce("a", List.of("early")));
         library.call(new Announce("z", List.of("early")));
         List<Event<Notice>> early = new ArrayList<>();
-        TableClient cutOff = TableClient.of(Library.SCHEMA, command -> new Indeterminate("cut off"), shard::query);
+        TableClient cutOff = TableClient.of(
+                Library.SCHEMA,
+                command -> early.isEmpty() ? shard.append(command) : new Indeterminate("cut off"),
+                shard::query);
         assertThatThrownBy(() -> cutOff.deliver(NOTICES, early::add)).isInstanceOf(NoResultException.class);
 
+        shard.advanceTime(Duration.ofMinutes(1));
         shard.deferTrims();
         List<ShardDriver> halves = shard.splitAt("m");
         for (int i = 0; i < 2; i++) {

@@ -68,6 +68,11 @@ public record Numbering(List<Step> steps) {
         return lsn.value();
     }
 
+    /** Returns how far the revisions of the present timeline lie above their LSNs. */
+    public long distance() {
+        return revisionOf(new Lsn(LOWEST_START)) - LOWEST_START;
+    }
+
     /** Returns the entry that has a revision, or will get it in the present timeline; empty if it belongs to another history. */
     public Optional<Lsn> lsnOf(long revision) {
         long lsn = revision;

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** What an {@link Application} that knows the meaning of its rows, as one of tables does, can tell its node and the test kit. */
 public interface Inspectable {
@@ -17,8 +18,11 @@ public interface Inspectable {
      *
      * @param more true if the count has stopped at its limit
      * @param oldestMillis a wall-clock time by which the oldest was emitted; empty if there is none, or if that is unknown
+     * @param setAside the events that wait for an operator
+     * @param fullPercent how much of its limit the outbox has used
      */
-    record Backlog(String outbox, long events, boolean more, Optional<Long> oldestMillis) {
+    record Backlog(
+            String outbox, long events, boolean more, Optional<Long> oldestMillis, long setAside, int fullPercent) {
         public Optional<Long> ageSeconds(long nowMillis) {
             return oldestMillis.map(millis -> Math.max(0, nowMillis - millis) / 1000);
         }
@@ -82,6 +86,9 @@ public interface Inspectable {
 
     /** Is called in place of {@code apply} for an entry that an operator has skipped, from feature level 13 on. It runs no handler. */
     default void skipped(LogEntry entry, StateTransaction transaction) {}
+
+    /** Tells queries the distance between the revision and the LSN of the shard's next entry, which changes when the shard goes back. */
+    default void useRenumbering(LongSupplier distance) {}
 
     /** From now on, reports each call of a handler. */
     default void reportRequestsTo(RequestObserver observer) {}

@@ -5,7 +5,7 @@ import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 
 /**
- * Recognizes the commands that deliver and settle the messages of a {@link MessageSender}, or correct a row of its tables. A writer could forge
+ * Recognizes the commands that deliver and settle the messages of a {@link MessageSender}, correct a row of its tables, or settle its set-aside events. A writer could forge
  * or drop data with them, so they need the role operator. Their bytes decide, because a node may pass a command on without having its application.
  */
 public final class NodeCommands {
@@ -20,10 +20,17 @@ public final class NodeCommands {
     private static final Bytes CURSOR_KEY =
             Bytes.wrap(new byte[] {(byte) 0xfe, 2, 'C', 'u', 'r', 's', 'o', 'r', 'K', 'e', 'y', 0});
 
+    /** The byte 0xfe, and the string {@code OutboxAdmin} as an element of a tuple. */
+    private static final Bytes OUTBOX =
+            Bytes.wrap(new byte[] {(byte) 0xfe, 2, 'O', 'u', 't', 'b', 'o', 'x', 'A', 'd', 'm', 'i', 'n', 0});
+
     private NodeCommands() {}
 
     public static boolean includes(Bytes command) {
-        return command.startsWith(START) || command.startsWith(CORRECTION) || command.startsWith(CURSOR_KEY);
+        return command.startsWith(START)
+                || command.startsWith(CORRECTION)
+                || command.startsWith(CURSOR_KEY)
+                || command.startsWith(OUTBOX);
     }
 
     /** Returns what the audit log says of a correction, which is none of the row's values. It is empty for any other command. */

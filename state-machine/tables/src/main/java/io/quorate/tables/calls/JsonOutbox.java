@@ -1,229 +1,163 @@
 package io.quorate.tables.calls;
 
-import io.quorate.statemachine.client.ReadPreference;
-import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.client.watch.QueryWatch;
-import io.quorate.statemachine.host.QueryResult;
 import io.quorate.tables.calls.CallException.Reason;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Shape;
+import io.quorate.tables.consumer.LeaseCommands;
+import io.quorate.tables.consumer.LeaseTerms;
+import io.quorate.tables.consumer.LeasedEvents;
+import io.quorate.tables.consumer.OutboxConsumer;
+import io.quorate.tables.consumer.OutboxConsumer.Reach;
 import io.quorate.tables.keys.StoreKeys;
 import io.quorate.tables.rows.CallJson;
 import io.quorate.tables.wire.Catalog;
-import io.quorate.tables.wire.EventDeletion;
 import io.quorate.tables.wire.EventKey;
-import io.quorate.tables.wire.Reserved;
-import io.quorate.tables.wire.Reserved.RawPage;
-import io.quorate.tables.wire.Reserved.RawRow;
+import io.quorate.tables.wire.OutboxRequests;
+import io.quorate.tables.wire.OutboxRequests.Extend;
+import io.quorate.tables.wire.OutboxRequests.OnLease;
+import io.quorate.tables.wire.OutboxRequests.Verdict;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.ReadConsistency;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * An outbox for one consumer that lacks the application's classes. It reads and deletes with the requests of a relay, and is safe for the same
- * reason: a page begins at the first pending event of a key, and only an acknowledgement deletes. This object only remembers whose turn it
- * is, so a consumer may continue with another one at any time. Thread-safe; it never blocks.
+ * Connects an {@link OutboxConsumer} to a program that lacks the application's classes. Events become JSON, and a {@link Receipt} stands for their
+ * lease, so the program may continue at any node. Thread-safe; it never blocks.
  */
 public final class JsonOutbox {
-    /** Returns the client of a shard. */
-    public interface Reach extends Function<ShardId, CompletableFuture<ShardClient>> {}
-
     /** An event whose value is JSON. */
-    public record Received(EventKey key, String value, String receipt) {}
+    public record Received(EventKey key, String id, int attempt, String value, String receipt) {}
 
-    /** A watch that no request needs any more ends after this time. */
-    private static final long WATCH_MILLIS = 20_000;
+    /** The present shards of the route or shard that the consumer has named. */
+    public record Source(List<ShardId> shards, Function<Bytes, ShardId> shardOfKey, Reach reach) {}
 
-    /** The time between reads while a shard cannot be watched. */
-    private static final long POLL_MILLIS = 200;
+    private record Lease(ShardId shard, long number) {}
 
-    private final ShardId source;
+    private final ShardId name;
     private final String outbox;
-
-    /** Where the next page of a shard continues, unless that is its start. */
-    private final Map<ShardId, Bytes> cursors = new ConcurrentHashMap<>();
-
-    /** Requests share these, or each event of a busy shard would leave one more watcher at every idle one. */
-    private final Map<ShardId, CompletableFuture<Void>> arrivals = new ConcurrentHashMap<>();
-
-    private volatile Optional<ShardId> lastAsked = Optional.empty();
+    private final OutboxConsumer consumer;
     private volatile boolean declared;
 
     /**
-     * @param source the route or shard that the consumer has named
+     * @param name the route or shard that the consumer has named
      * @throws CallException if no outbox can have that name
      */
-    public JsonOutbox(ShardId source, String outbox) {
-        this.source = source;
+    public JsonOutbox(ShardId name, String outbox) {
+        this.name = name;
         try {
             this.outbox = StoreKeys.checkedName(outbox);
         } catch (IllegalArgumentException e) {
             throw new CallException(Reason.UNKNOWN_REQUEST, "there is no such outbox: " + e.getMessage());
         }
+        this.consumer = new OutboxConsumer(outbox);
     }
 
     /**
-     * Returns the next page of the next shard that has events, or no events if none has any. It fails if no shard has the outbox.
+     * Returns the events of one lease, or none after the wait. It fails if no shard has the outbox.
      *
-     * @param converter writes the JSON
+     * @param executor writes the JSON
      */
-    public CompletableFuture<List<Received>> receive(List<ShardId> shards, Reach reach, Executor converter) {
-        cursors.keySet().retainAll(shards);
-        List<ShardId> turns = new ArrayList<>(shards);
-        Collections.rotate(turns, -1 - lastAsked.map(shards::indexOf).orElse(-1));
-        CompletableFuture<List<Received>> batch = CompletableFuture.completedFuture(List.of());
-        for (ShardId shard : turns) {
-            batch = batch.thenCompose(found ->
-                    found.isEmpty() ? turnOf(shard, reach, converter) : CompletableFuture.completedFuture(found));
-        }
-        return batch.thenApply(found -> {
-            if (!declared) {
-                throw unknown();
-            }
-            return found;
-        });
+    public CompletableFuture<List<Received>> receive(
+            Source source, LeaseTerms terms, long waitMillis, Executor executor) {
+        long firstMillis = declared ? waitMillis : 0;
+        OutboxConsumer.Demand demand = new OutboxConsumer.Demand(terms, firstMillis, _ -> false, _ -> {}, executor);
+        return consumer.receive(source.shards(), source.reach(), demand)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        LeaseCommands.cause(failure) instanceof IllegalArgumentException rejection
+                                ? TableService.noTables(name, rejection)
+                                : failure))
+                .thenComposeAsync(
+                        leased -> {
+                            declared = leased.isPresent() || !consumer.isUnknownTo(source.shards());
+                            if (!declared) {
+                                throw unknown();
+                            }
+                            return leased.isEmpty() && firstMillis < waitMillis
+                                    ? receive(source, terms, waitMillis, executor)
+                                    : CompletableFuture.completedFuture(
+                                            leased.map(this::convert).orElse(List.of()));
+                        },
+                        executor);
     }
 
-    /** A shard that fails has had its turn too, so the next call begins with the others. */
-    private CompletableFuture<List<Received>> turnOf(ShardId id, Reach reach, Executor converter) {
-        lastAsked = Optional.of(id);
-        return reach.apply(id)
-                .thenCompose(shard -> page(shard, Optional.ofNullable(cursors.get(id)), false)
-                        .thenCompose(rows -> rows.isEmpty() && declared
-                                ? CompletableFuture.completedFuture(List.of())
-                                : shape(shard)
-                                        .thenApplyAsync(
-                                                shape -> rows.stream()
-                                                        .map(row -> received(id, shape.orElseThrow(this::unknown), row))
-                                                        .toList(),
-                                                converter)));
-    }
-
-    /** Continues after pages that had only another shard's events, and once more at the start if it has begun later. */
-    private CompletableFuture<List<RawRow>> page(ShardClient shard, Optional<Bytes> after, boolean passedStart) {
-        boolean whole = passedStart || after.isEmpty();
-        return read(shard, new Reserved.ReadEvents(outbox, after)).thenCompose(answer -> {
-            RawPage page = RawPage.CODEC.decode(answer);
-            Optional<Bytes> next = page.next().map(last -> EventKey.decode(last).endOfTurn());
-            cursors.compute(shard.id(), (id, old) -> next.orElse(null));
-            return page.rows().isEmpty() && (next.isPresent() || !whole)
-                    ? page(shard, next, whole)
-                    : CompletableFuture.completedFuture(page.rows());
-        });
-    }
-
-    /** The catalog is read after the page, so it has every field of these events. */
-    private CompletableFuture<Optional<Shape>> shape(ShardClient shard) {
-        return read(shard, new Reserved.Describe()).thenApply(answer -> {
-            Optional<Shape> shape = TableService.DESCRIPTIONS.decode(answer).catalog().outboxes().stream()
-                    .filter(stored -> stored.name().equals(outbox))
-                    .map(Catalog.OutboxInfo::event)
-                    .findAny();
-            shape.ifPresent(found -> declared = true);
-            return shape;
-        });
-    }
-
-    /** Completes when a shard may have events. It never fails, because the next {@link #receive} meets the same cause. */
-    public CompletableFuture<?> arrival(List<ShardId> shards, Reach reach) {
-        return CompletableFuture.anyOf(
-                shards.stream().map(shard -> arrival(shard, reach)).toArray(CompletableFuture<?>[]::new));
-    }
-
-    private CompletableFuture<Void> arrival(ShardId id, Reach reach) {
-        CompletableFuture<Void> arrival = new CompletableFuture<>();
-        CompletableFuture<Void> running = arrivals.putIfAbsent(id, arrival);
-        if (running != null) {
-            return running;
-        }
-        CompletableFuture.completedFuture(id)
-                .thenCompose(reach)
-                .thenCompose(this::watch)
-                .exceptionallyCompose(failure -> pause())
-                .thenRun(() -> {
-                    arrivals.remove(id);
-                    arrival.complete(null);
-                });
-        return arrival;
-    }
-
-    /** Watches the first page. If that has only another shard's events, as it may until a split's trim, it says nothing about the rest. */
-    private CompletableFuture<RawPage> watch(ShardClient shard) {
-        Reserved first = new Reserved.ReadEvents(outbox, Optional.empty());
-        QueryWatch<RawPage> pages =
-                new QueryWatch<>(watched -> read(watched.apply(shard), first).thenApply(RawPage.CODEC::decode));
-        return pages.next()
-                .thenCompose(page -> {
-                    if (!page.rows().isEmpty()) {
-                        return CompletableFuture.completedFuture(page);
-                    }
-                    return page.next().isPresent()
-                            ? pause()
-                            : pages.next().completeOnTimeout(page, WATCH_MILLIS, TimeUnit.MILLISECONDS);
-                })
-                .whenComplete((page, failure) -> pages.close());
-    }
-
-    private static <T> CompletableFuture<T> pause() {
-        return new CompletableFuture<T>().completeOnTimeout(null, POLL_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private static CompletableFuture<Bytes> read(ShardClient shard, Reserved query) {
-        return TableService.ofTables(
-                        shard, shard.query(query.encode(), ReadConsistency.LINEARIZABLE, ReadPreference.PRIMARY))
-                .thenApply(QueryResult::value);
-    }
-
-    private Received received(ShardId shard, Shape shape, RawRow row) {
-        EventKey key = EventKey.decode(row.key());
-        return new Received(key, CallJson.value(shape, row.row()), new Receipt(source, outbox, shard, key).text());
+    private List<Received> convert(LeasedEvents leased) {
+        Shape shape = leased.description().catalog().outboxes().stream()
+                .filter(stored -> stored.name().equals(outbox))
+                .map(Catalog.OutboxInfo::event)
+                .findAny()
+                .orElseThrow(this::unknown);
+        return leased.events().stream()
+                .map(item -> new Received(
+                        item.key(),
+                        item.id(),
+                        item.attempt(),
+                        CallJson.value(shape, item.stored().value()),
+                        new Receipt(name, outbox, leased.shard().id(), item.key(), leased.lease()).text()))
+                .toList();
     }
 
     private CallException unknown() {
         return new CallException(
                 Reason.UNKNOWN_REQUEST,
-                source + " has no outbox " + CodecException.quote(outbox)
-                        + "; a new one needs 'quorate shards upgrade'");
+                name + " has no outbox " + CodecException.quote(outbox) + "; a new one needs 'quorate shards upgrade'");
     }
 
     /**
-     * Deletes each event in the shard where it was read or, if that has left the route, in the present shard of its key. It may be repeated.
+     * Settles each event in the shard where it was read or, if that has left the route, in the present shard of its key. It may be repeated.
      *
-     * @return the outcome in each shard
-     * @throws CallException if any text is not a receipt of this outbox, in which case nothing is deleted
+     * @return a future for each lease
+     * @throws CallException if any text is not a receipt of this outbox, in which case nothing is settled
      */
-    public List<CompletableFuture<AppendOutcome>> acknowledge(
-            List<String> receipts, List<ShardId> shards, Function<Bytes, ShardId> shardOfKey, Reach reach) {
-        Map<ShardId, List<Bytes>> keys = new LinkedHashMap<>();
+    public List<CompletableFuture<Boolean>> settle(
+            Source source, List<String> receipts, Verdict verdict, String reason) {
+        return send(source, receipts, (lease, events) -> LeaseCommands.settle(outbox, lease, verdict, events, reason));
+    }
+
+    /** Extends leases as {@link #settle} settles them. A future has false if its lease has lost a key. */
+    public List<CompletableFuture<Boolean>> extend(Source source, List<String> receipts, long leaseMillis) {
+        return send(source, receipts, (lease, events) -> new Extend(outbox, lease, leaseMillis, events));
+    }
+
+    /** Asks each shard to send the rows of a captured table again. */
+    public List<CompletableFuture<Boolean>> resendRows(Source source) {
+        Bytes command = new OutboxRequests.ResendRows(outbox).encode();
+        return source.shards().stream()
+                .map(id -> source.reach()
+                        .apply(id)
+                        .thenCompose(shard -> LeaseCommands.append(shard, command))
+                        .thenApply(_ -> true))
+                .toList();
+    }
+
+    private List<CompletableFuture<Boolean>> send(
+            Source source, List<String> receipts, BiFunction<Long, List<EventKey>, OnLease> command) {
+        Map<Lease, List<EventKey>> leases = new LinkedHashMap<>();
         for (String text : receipts) {
             Receipt receipt = Receipt.parse(text);
-            if (!receipt.source().equals(source) || !receipt.outbox().equals(outbox)) {
+            if (!receipt.source().equals(name) || !receipt.outbox().equals(outbox)) {
                 throw new CallException(
                         Reason.BAD_REQUEST,
                         "a receipt is from outbox " + receipt.outbox() + " of " + receipt.source()
-                                + ", and can be acknowledged only there");
+                                + ", and can be used only there");
             }
-            ShardId shard = shards.contains(receipt.shard())
+            ShardId shard = source.shards().contains(receipt.shard())
                     ? receipt.shard()
-                    : shardOfKey.apply(Bytes.utf8(receipt.event().key()));
-            keys.computeIfAbsent(shard, any -> new ArrayList<>())
-                    .add(receipt.event().encode());
+                    : source.shardOfKey().apply(Bytes.utf8(receipt.event().key()));
+            leases.computeIfAbsent(new Lease(shard, receipt.lease()), _ -> new ArrayList<>())
+                    .add(receipt.event());
         }
-        return keys.keySet().stream()
-                .map(id -> reach.apply(id)
-                        .thenCompose(shard -> new EventDeletion(outbox, shard::append).delete(keys.get(id))))
+        return leases.keySet().stream()
+                .map(lease -> source.reach()
+                        .apply(lease.shard())
+                        .thenCompose(
+                                shard -> LeaseCommands.send(shard, command.apply(lease.number(), leases.get(lease)))))
                 .toList();
     }
 }

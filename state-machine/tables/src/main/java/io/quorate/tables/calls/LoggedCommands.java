@@ -10,6 +10,7 @@ import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Correction;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.OmittedFields;
+import io.quorate.tables.wire.OutboxRequests;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -31,6 +32,8 @@ public final class LoggedCommands {
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final Shape RESERVED = Codecs.NEWEST.of(Reserved.class).shape();
+    private static final Shape OUTBOXES =
+            Codecs.NEWEST.of(OutboxRequests.Request.class).shape();
     private static final Shape MESSAGES =
             Codecs.NEWEST.of(Messages.Request.class).shape();
 
@@ -103,6 +106,8 @@ public final class LoggedCommands {
             return json.toString();
         } else if (ofMessages.isPresent()) {
             return generic(MESSAGES, Messages.START, entry);
+        } else if (OutboxRequests.isOne(entry)) {
+            return generic(OUTBOXES, OutboxRequests.startOf(entry), entry);
         } else if (entry.startsWith(Correction.START)) {
             return correction(catalog, Correction.decode(entry).orElseThrow());
         } else if (Reserved.decode(entry) instanceof Reserved.Insert insert) {

@@ -11,26 +11,25 @@ import java.util.Base64;
 import java.util.zip.CRC32C;
 
 /**
- * Names the one event that an acknowledgement deletes. It grants nothing, so it is not signed. Its text is the base64url of a tuple of the
- * version, a checksum and these fields; the checksum keeps a damaged text from naming another event.
+ * Names one event and its lease. It grants nothing, so it is not signed. Its text is the base64url of a tuple of the version, a checksum and these
+ * fields; the checksum keeps a damaged text from naming another event.
  *
  * @param source the route or shard that the consumer has named
  * @param shard the one in which the event was read
+ * @param lease 0 if the shard has no leases. The text then ends before this field, and has version 1, which release 0.9 reads
  */
-record Receipt(ShardId source, String outbox, ShardId shard, EventKey event) {
-    private static final int VERSION = 1;
-
+record Receipt(ShardId source, String outbox, ShardId shard, EventKey event, long lease) {
     String text() {
-        Bytes fields = new TupleWriter()
+        TupleWriter out = new TupleWriter()
                 .string(source.value())
                 .string(outbox)
                 .string(shard.value())
-                .raw(event.encode())
-                .toBytes();
+                .raw(event.encode());
+        Bytes fields = (lease == 0 ? out : out.integer(lease)).toBytes();
         CRC32C checksum = new CRC32C();
         checksum.update(fields.toArray());
         Bytes whole = new TupleWriter()
-                .integer(VERSION)
+                .integer(lease == 0 ? 1 : 2)
                 .integer(checksum.getValue())
                 .raw(fields)
                 .toBytes();
@@ -44,7 +43,11 @@ record Receipt(ShardId source, String outbox, ShardId shard, EventKey event) {
             in.skip();
             in.skip();
             Receipt receipt = new Receipt(
-                    new ShardId(in.string()), in.string(), new ShardId(in.string()), EventKey.decode(in.rest()));
+                    new ShardId(in.string()),
+                    in.string(),
+                    new ShardId(in.string()),
+                    new EventKey(in.string(), in.integer(), (int) in.integer()),
+                    in.hasNext() ? in.integer() : 0);
             if (receipt.text().equals(text)) {
                 return receipt;
             }

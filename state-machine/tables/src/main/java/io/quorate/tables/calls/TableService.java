@@ -11,6 +11,7 @@ import io.quorate.tables.wire.CallQuery.Answers;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.RefusalText;
 import io.quorate.tables.wire.Reserved;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.retry.Backoff;
@@ -112,13 +113,15 @@ public final class TableService {
 
     /** Continues a query that every table application answers. */
     static <T> CompletableFuture<T> ofTables(ShardClient shard, CompletableFuture<T> answer) {
-        return ifRejected(
-                answer,
-                rejection -> CompletableFuture.failedFuture(new CallException(
-                        Reason.NO_TABLES,
-                        "the application of shard " + shard.id()
-                                + " is no TableApplication, so its requests have no JSON form (it answered: "
-                                + rejection.getMessage() + ")")));
+        return ifRejected(answer, rejection -> CompletableFuture.failedFuture(noTables(shard.id(), rejection)));
+    }
+
+    static CallException noTables(ShardId shard, IllegalArgumentException rejection) {
+        return new CallException(
+                Reason.NO_TABLES,
+                "the application of shard " + shard
+                        + " is no TableApplication, so its requests have no JSON form (it answered: "
+                        + rejection.getMessage() + ")");
     }
 
     static CompletableFuture<Catalog> catalog(ShardClient shard) {

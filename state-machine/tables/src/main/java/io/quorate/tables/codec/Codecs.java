@@ -184,6 +184,11 @@ public final class Codecs {
         return members.indexOf(name);
     }
 
+    /** Returns a generic class with its one type argument. */
+    public static Type generic(Class<?> type, Class<?> argument) {
+        return new JavaType(type, List.of(JavaType.of(argument)));
+    }
+
     /** The first type argument that {@code type} passes to the generic interface, directly or through other interfaces. */
     public static Type typeArgument(Class<?> type, Class<?> genericInterface) {
         return JavaType.of(type)

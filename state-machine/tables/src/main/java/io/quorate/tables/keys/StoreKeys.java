@@ -26,6 +26,8 @@ import java.util.regex.Pattern;
  * (0, "revisions")                             after an import or messages: what to add to an LSN, see {@link Revisions}
  * (0, "cursor keys")                           the keys with which commands seal cursors, the newest first
  * (0, "last event")                            the revision of the newest event
+ * (0, "outbox", outbox)                        its OutboxLoad
+ * (0, "capture", outbox)                       what is due of a captured table, see Captures
  * (0, "import", row, position)                 a part of a large row, until its last one is imported
  * (0, "messages")                              the origin and the size of the MessageQueue
  * (0, "stalled")                               the receivers that take no messages, or none of some request
@@ -35,7 +37,9 @@ import java.util.regex.Pattern;
  * (0, "unready", index)                        while the index is built: the key of the next row to add
  * (0, "unready", index, values...)             no bytes; several rows have these values of a unique index
  * (1, table, key fields...)                    the row. The key is also the id of the row's timer
- * (2, outbox, routing key, revision, position) the event
+ * (2, outbox, routing key, revision, position) the StoredEvent
+ * (2, outbox + " holds", routing key)          the KeyHold of a lease or a pause
+ * (2, outbox + " set aside", routing key, revision, position) an event that has failed too often
  * (2, "refused messages", routing key, revision) see RefusedMessages
  * (3, index, values..., key fields...)         no bytes
  * (4, revision, position)                      a pending message, see MessageQueue

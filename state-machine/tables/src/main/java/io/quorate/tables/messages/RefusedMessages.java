@@ -50,6 +50,10 @@ public final class RefusedMessages {
 
     private RefusedMessages() {}
 
+    public static boolean isOne(Bytes key) {
+        return key.startsWith(PREFIX);
+    }
+
     public static boolean isWording(Bytes key) {
         return key.startsWith(WORDINGS);
     }

@@ -11,15 +11,21 @@ public final class FreeingCommands {
     private FreeingCommands() {}
 
     /**
-     * Returns true for the deletion of a row, of delivered events, and of refused messages. It is also true for all the bookkeeping of messages,
+     * Returns true for the deletion of a row and of refused messages, and for all that a consumer needs to drain an outbox. It is also true for all the bookkeeping of messages,
      * because a courier trims its journals only after it has compared its counts and reported its losses.
      *
      * @throws IllegalArgumentException if a reserved command is malformed
      */
     public static boolean include(Bytes command) {
         return command.startsWith(ACKNOWLEDGE)
+                || OutboxRequests.isOne(command) && include(OutboxRequests.decode(command))
                 || Correction.decode(command).filter(it -> it.row().isEmpty()).isPresent()
                 || Messages.decode(command).filter(FreeingCommands::include).isPresent();
+    }
+
+    private static boolean include(OutboxRequests.Request request) {
+        return !(request instanceof OutboxRequests.ResendRows)
+                && !(request instanceof OutboxRequests.Resolve resolve && resolve.sendAgain());
     }
 
     private static boolean include(Messages.Request request) {

@@ -91,7 +91,9 @@ final class StateInspector {
                                         it.outbox(),
                                         it.events(),
                                         it.more(),
-                                        Optional.of(it.oldestMillis().orElse(openedMillis) + shiftMillis)))
+                                        Optional.of(it.oldestMillis().orElse(openedMillis) + shiftMillis),
+                                        it.setAside(),
+                                        it.fullPercent()))
                         .toList(),
                 report.blockedIndexes(),
                 new MessageCounts(

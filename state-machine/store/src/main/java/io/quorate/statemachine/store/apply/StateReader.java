@@ -94,6 +94,9 @@ public final class StateReader {
         if (application instanceof SealsCursors sealing) {
             sealing.useFeatureLevel(() -> facts.get().versions().featureLevel());
         }
+        if (application instanceof Inspectable inspectable) {
+            inspectable.useRenumbering(() -> numbering.get().distance());
+        }
     }
 
     /** @param why nothing can be read; empty if it can */
