@@ -256,6 +256,8 @@ class TablesExportTest {
         nodes.expect(ExitCode.USAGE, "tables export bad balances debits --save -");
         nodes.expect(ExitCode.NOT_FOUND, "tables export absent balances --save " + own.resolve("all"));
         nodes.expect(ExitCode.USAGE, "tables export meta balances --save " + own.resolve("all"));
+        nodes.run("shards create carts --consensus gossip --nodes n1");
+        nodes.expect(ExitCode.USAGE, "tables export carts balances --save " + own.resolve("all"));
         assertThat(own).isEmptyDirectory();
     }
 }

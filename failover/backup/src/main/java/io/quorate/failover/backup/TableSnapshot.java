@@ -4,6 +4,7 @@ import io.quorate.statemachine.cluster.admin.UndeliveredMessages;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tables.messages.MessagesUnderWay;
@@ -73,9 +74,8 @@ public final class TableSnapshot implements AutoCloseable {
     private static TableSnapshot take(ClusterCalls calls, ShardId name, RouteGroup group, boolean force) {
         UndeliveredMessages messages = new UndeliveredMessages(calls, group.shards());
         List<String> warnings = messages.beforeExport(force);
-        boolean ofStandbys = group.shards().stream()
-                .anyMatch(
-                        shard -> calls.awaitReadyLeader(shard, calls.deadline()).isStandby());
+        boolean ofStandbys =
+                group.shards().stream().anyMatch(shard -> leaderOf(calls, shard).isStandby());
         Runnable checkRoute = () -> {
             if (!groupOf(calls, name).equals(group)) {
                 throw new AdminException(AdminError.CHANGED, "route " + name + " has changed; repeat the export");
@@ -95,6 +95,16 @@ public final class TableSnapshot implements AutoCloseable {
             cut.close();
             throw e;
         }
+    }
+
+    private static ReplicaStatus leaderOf(ClusterCalls calls, ShardId shard) {
+        ReplicaStatus leader = calls.awaitReadyLeader(shard, calls.deadline());
+        if (leader.isMultiMaster()) {
+            throw new AdminException(
+                    AdminError.INVALID,
+                    "shard " + shard + " is a gossip shard, and has no tables; 'quorate kv export' saves its keys");
+        }
+        return leader;
     }
 
     private static RouteGroup groupOf(ClusterCalls calls, ShardId name) {
