@@ -97,15 +97,6 @@ public interface MessageSender {
                 + HexFormat.of().toHexDigits(loss.getMostSignificantBits()).substring(4);
     }
 
-    /** The requests that a node may make of an application on behalf of a reader who exports it. Pure. */
-    interface ExportRequests {
-        /** Returns true if the query reads one bounded page, and runs no handler. */
-        boolean isExportQuery(Bytes query);
-
-        /** Returns the command that holds the shard's incoming messages for some time, or releases them if that is 0. */
-        Bytes hold(UUID id, long millis);
-    }
-
     /** One shard's undelivered messages, as its host reads them for an operator. Each method blocks. */
     interface UndeliveredQueue {
         /** Returns true if the shard declares messages, or has ever sent or received one. */
@@ -117,7 +108,11 @@ public interface MessageSender {
         /** Returns the command that erases the routing keys of the last messages from the shard's counts, if these have any. */
         Optional<Bytes> erasureOfRoutingKeys();
 
-        ExportRequests exportRequests();
+        /** Returns true if an export may put the query to a snapshot, because it reads one bounded page and runs no handler. */
+        boolean isExportQuery(Bytes query);
+
+        /** Returns the command that holds the shard's incoming messages for some time, or releases them if that is 0. */
+        Bytes holdCommand(UUID id, long millis);
 
         /** Returns the messages in the order of their positions, and reads them page by page. */
         Iterator<Pending> pending();

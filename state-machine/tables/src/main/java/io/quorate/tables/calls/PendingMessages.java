@@ -1,7 +1,6 @@
 package io.quorate.tables.calls;
 
 import io.quorate.statemachine.route.MessageSender;
-import io.quorate.statemachine.route.MessageSender.ExportRequests;
 import io.quorate.statemachine.route.MessageSender.UndeliveredQueue.Pending;
 import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.messages.StandInKeys;
@@ -14,14 +13,20 @@ import io.quorate.wal.log.Bytes;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Reads one shard's queue of messages through its queries. */
 public record PendingMessages(UnaryOperator<Bytes> query) implements MessageSender.UndeliveredQueue {
     @Override
-    public ExportRequests exportRequests() {
-        return new TableExports();
+    public boolean isExportQuery(Bytes asked) {
+        return TableExports.isExportQuery(asked);
+    }
+
+    @Override
+    public Bytes holdCommand(UUID id, long millis) {
+        return (millis == 0 ? new Messages.Release(id) : new Messages.Hold(id, millis)).encode();
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.ExportOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.route.MessageSender;
-import io.quorate.statemachine.route.MessageSender.ExportRequests;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -40,13 +39,12 @@ final class ExportOperations {
     BackupOps.Held hold(ManagedShard shard, ExportOps.Hold request, Duration timeout) {
         VersionOperations.checkLeads(shard);
         MessageSender.UndeliveredQueue queue = queueOf(shard, timeout);
-        ExportRequests requests = queue.exportRequests();
         HoldBudget budget = budgets.computeIfAbsent(shard, _ -> new HoldBudget());
         // The log shows the id of a backup's hold, which a reader must not be able to release.
         UUID id = UUID.nameUUIDFromBytes(("export " + request.id()).getBytes(StandardCharsets.UTF_8));
         if (request.millis() == 0) {
             budget.take(id).ifPresent(hold -> {
-                if (log(shard, requests.hold(id, 0), timeout).failure().isEmpty()) {
+                if (log(shard, queue.holdCommand(id, 0), timeout).failure().isEmpty()) {
                     budget.refund(hold, nowMillis());
                 }
             });
@@ -54,7 +52,7 @@ final class ExportOperations {
             long millis = budget.grant(id, request.millis(), nowMillis());
             return millis == 0
                     ? new BackupOps.Held(true, Optional.of("exports have held its messages too often"))
-                    : log(shard, requests.hold(id, millis), timeout);
+                    : log(shard, queue.holdCommand(id, millis), timeout);
         }
         return new BackupOps.Held(true, Optional.empty());
     }
@@ -69,11 +67,11 @@ final class ExportOperations {
     }
 
     LogOps.Snapshot begin(ManagedShard shard, Caller caller, Duration timeout) {
-        ExportRequests requests = queueOf(shard, timeout).exportRequests();
+        MessageSender.UndeliveredQueue queue = queueOf(shard, timeout);
         Application application = shard.hostedApplication().instance();
         SnapshotOperations.awaitCommitted(shard, timeout);
         return new LogOps.Snapshot(snapshots.begin(shard, caller, (query, rows) -> {
-            if (!requests.isExportQuery(query)) {
+            if (!queue.isExportQuery(query)) {
                 throw new AdminException(AdminError.INVALID, "a snapshot answers only the queries of an export");
             }
             return application.query(query, rows);
