@@ -17,6 +17,11 @@ export type Update<Result> =
 const SILENCE_MILLIS = 9000;
 /** A stream that ends sooner counts as a failed attempt, so that the pauses keep growing. */
 const STABLE_MILLIS = 1000;
+/**
+ * A new watch does not report lost connections for this long. Chromium drops some of a page's first requests when a
+ * node asks for a client certificate.
+ */
+const START_MILLIS = 5000;
 const TOKEN_PAUSE_MILLIS = 2000;
 /** With the first type alone, a node would take the client for an EventSource, and send errors with status 200. */
 const ACCEPT = "text/event-stream, application/problem+json";
@@ -69,6 +74,7 @@ async function keepConnected(
   const caller = new Caller(cluster.tokens);
   let rounds = new Rounds(cluster.nodes);
   let hasBeenLive = false;
+  const startedAt = Date.now();
   for (;;) {
     const node = await rounds.next(signal);
     signal.throwIfAborted();
@@ -92,6 +98,7 @@ async function keepConnected(
     if (failure.temporary || (error.code === "STANDBY" && hasBeenLive)) {
       caller.notRefused();
       rounds.failed(node, failure);
+      if (!hasBeenLive && error.status === undefined && Date.now() - startedAt < START_MILLIS) continue;
     } else if (error.status === 401) {
       caller.refused(error);
       if (!hasBeenLive) continue; // No result can be out of date yet.

@@ -81,6 +81,22 @@ test("a watch resumes after a closed stream, a temporary end, a patch that does 
   assert.deepEqual(await take(watch), ["b"]);
 });
 
+test("a new watch reports a lost connection only after its first seconds", async (t) => {
+  const { client, next } = await start(t, 3);
+  const stop = new AbortController();
+  t.after(() => stop.abort());
+  const first = take(client.watch("Mine", TOPIC, stop));
+  (await next()).response.destroy();
+  (await next()).event({ result: ["a"] });
+  assert.deepEqual(await first, ["a"]);
+
+  const second = take(client.watch("Mine", TOPIC, stop));
+  const attempt = await next();
+  t.mock.timers.tick(5000);
+  attempt.response.destroy();
+  assert.equal(await second, "reconnecting NO_ANSWER");
+});
+
 test("the pauses grow while streams end as soon as they begin", async (t) => {
   const { stream, next, timer } = await live(t, 1);
   stream.response.end();
