@@ -87,6 +87,11 @@ final class DeclaredOutboxes {
         return captures.getOrDefault(table, List.of());
     }
 
+    /** Returns a capture's name among the options of the catalog. */
+    static String optionOf(String outbox, Table<?, ?> table) {
+        return "outbox " + outbox + ": " + table + ".changes";
+    }
+
     /** Lets the existing rows be sent for each new capture, and for each whose table has a backfill after an earlier version. */
     void beginCaptures(int fromVersion, StateTransaction transaction) {
         for (Capture<?> capture : sources) {
@@ -94,7 +99,11 @@ final class DeclaredOutboxes {
                     .latestBackfill()
                     .filter(backfill -> backfill.version() > fromVersion)
                     .isPresent();
-            Captures.begin(byName.get(capture.outbox()), backfilled, transaction);
+            boolean isNew = StoredCatalog.stored(transaction)
+                    .filter(former -> former.options()
+                            .contains(optionOf(capture.outbox(), capture.table().table())))
+                    .isEmpty();
+            Captures.begin(byName.get(capture.outbox()), isNew, backfilled, transaction);
         }
     }
 }

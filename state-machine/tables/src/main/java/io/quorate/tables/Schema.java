@@ -245,7 +245,7 @@ public final class Schema {
                 check(
                         tables.containsKey(table) && !changes.hasDropped(table),
                         "add " + table + " before its " + outbox);
-                options.put(outbox + ": " + table + ".changes", version);
+                options.put(DeclaredOutboxes.optionOf(outbox.name(), table), version);
             });
             outboxes.put(named(outbox), version);
             changes.add(outbox, version);

@@ -9,6 +9,7 @@ import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.Router;
 import io.quorate.statemachine.route.ShardSet;
 import io.quorate.tables.calls.TableService;
+import io.quorate.tables.consumer.LeaseCommands;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -43,6 +45,20 @@ interface Shards {
 
     /** Runs a request at each shard, and again at all shards after a split. It throws what a read of a route does. */
     <T> Map<ShardId, T> atEach(Function<ShardClient, CompletableFuture<T>> request);
+
+    /** Sends a command to each shard, and throws what {@link TableClient#call(Request)} does. A read of the route would hide that failure. */
+    default void appendToEach(Bytes command) {
+        Map<ShardId, Optional<RuntimeException>> failures = atEach(shard -> LeaseCommands.appendToEach(shard, command)
+                .thenApply(_ -> Optional.<RuntimeException>empty())
+                .exceptionallyCompose(
+                        failure -> LeaseCommands.cause(failure) instanceof TypedShard.NoResultException none
+                                ? CompletableFuture.completedFuture(Optional.of(none))
+                                : CompletableFuture.failedFuture(failure)));
+        failures.values()
+                .forEach(failure -> failure.ifPresent(first -> {
+                    throw first;
+                }));
+    }
 
     /** Waits for the end of a split, and returns the shards after it. */
     default Set<ShardId> awaitHandOver() {

@@ -147,6 +147,8 @@ record StoredTable<R extends Record>(
             }
             if (tryPut(transaction, newKey, row)) {
                 transaction.delete(key);
+                captures.forEach(
+                        outbox -> Captures.moved(outbox, RoutingKeys.of(key, table.prefix.length()), transaction));
             } else {
                 undo.forEach(Runnable::run);
             }

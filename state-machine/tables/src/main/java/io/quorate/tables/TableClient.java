@@ -13,7 +13,6 @@ import io.quorate.statemachine.route.ShardSet;
 import io.quorate.tables.Delivery.Receiver;
 import io.quorate.tables.Handler.Kind;
 import io.quorate.tables.codec.TupleWriter;
-import io.quorate.tables.consumer.LeaseCommands;
 import io.quorate.tables.consumer.LeaseTerms;
 import io.quorate.tables.wire.OutboxRequests;
 import io.quorate.tables.wire.RoutingKeys;
@@ -275,8 +274,7 @@ public final class TableClient {
      * @throws RuntimeException what {@link #call(Request)} throws
      */
     public <R extends Record> void resendRows(Outbox<Change<R>> changes) {
-        Bytes command = new OutboxRequests.ResendRows(changes.name()).encode();
-        shards.atEach(shard -> LeaseCommands.appendToEach(shard, command));
+        shards.appendToEach(new OutboxRequests.ResendRows(changes.name()).encode());
     }
 
     private <E extends Record> ShardListener onLeader(

@@ -32,6 +32,7 @@ final class ForkableShard implements StateTransaction {
 
     UUID log = OneLogNetwork.LOG;
     int level = VersionSupport.SERVICES;
+    int applyVersion = 1;
     Predicate<Bytes> keys = key -> true;
     private final List<Runnable> undo = new ArrayList<>();
     private int kept;
@@ -51,6 +52,7 @@ final class ForkableShard implements StateTransaction {
         copy.notes.addAll(notes);
         copy.log = log;
         copy.level = level;
+        copy.applyVersion = applyVersion;
         copy.keys = keys;
         copy.lsn = lsn;
         copy.timeline = timeline;
@@ -100,11 +102,20 @@ final class ForkableShard implements StateTransaction {
         return new AppendOutcome.Committed(lsn(), result);
     }
 
+    /** Deletes what belongs to other shards. */
+    void trim(long nowMillis) {
+        Optional<Bytes> from = Optional.of(Bytes.EMPTY);
+        while (from.isPresent()) {
+            from = application.trim(next(Bytes.EMPTY, nowMillis), keys, from.get(), this);
+        }
+    }
+
     void skip(Bytes command, long nowMillis) {
         application.skipped(next(command, nowMillis), this);
     }
 
     Bytes query(Bytes query) {
+        application.useRenumbering(() -> numbering);
         return application.query(query, this);
     }
 
@@ -155,7 +166,7 @@ final class ForkableShard implements StateTransaction {
 
     @Override
     public int applyVersion() {
-        return 1;
+        return applyVersion;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.keys.StepRows;
 import io.quorate.tables.keys.StoreKeys;
+import io.quorate.tables.wire.EventKey;
 import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
@@ -57,10 +58,16 @@ public final class Captures {
 
     private Captures() {}
 
-    /** Begins a pass if the capture is new, or if its table has got a backfill. It is called when the shard stores another catalog. */
-    public static void begin(StoredOutbox outbox, boolean backfilled, StateTransaction transaction) {
-        Optional<State> state = State.of(outbox.name(), transaction);
-        if (state.isEmpty() || backfilled) {
+    /**
+     * Begins a pass if the capture is new, or if its table has got a backfill. It is called when the shard stores another catalog.
+     *
+     * @param isNew whether the former catalog lacks the capture. If an edit has removed it before, its copy has missed changes
+     */
+    public static void begin(StoredOutbox outbox, boolean isNew, boolean backfilled, StateTransaction transaction) {
+        if (isNew) {
+            requireReset(outbox.name(), transaction);
+        }
+        if (isNew || backfilled) {
             beginPass(outbox, transaction);
         }
     }
@@ -77,6 +84,28 @@ public final class Captures {
         State.of(outbox, transaction)
                 .filter(state -> !state.resetDue())
                 .ifPresent(state -> new State(state.renumbering(), state.nextRow(), true).store(outbox, transaction));
+    }
+
+    /** Deletes the pending events of a routing key that a row has left. One that came after the reset would put the row back under that key. */
+    public static void moved(String name, Bytes routingKey, StateTransaction transaction) {
+        StoredOutbox outbox = StoredOutbox.named(name);
+        OutboxLoad load = OutboxLoad.of(outbox, transaction);
+        Bytes prefix =
+                new TupleWriter().raw(outbox.events()).string(routingKey.utf8()).toBytes();
+        Optional<Bytes> end = Optional.of(TupleWriter.endOf(prefix));
+        long before = load.events();
+        transaction.scan(prefix, end, (key, value) -> {
+            load.removed(
+                    EventKey.decode(StoreKeys.tail(key, outbox.events().length()))
+                            .revision(),
+                    key,
+                    value);
+            return true;
+        });
+        if (load.events() < before) {
+            transaction.deleteRange(prefix, end);
+            load.storeUnlessEmpty(transaction, load.clockMillis());
+        }
     }
 
     /** Runs a write of one row, and emits its change unless the row stays equal. */
@@ -130,6 +159,12 @@ public final class Captures {
                         .isPresent();
     }
 
+    /** Returns true if a pass is under way, even if it waits for room. */
+    static boolean hasPass(StoredOutbox outbox, StateView view) {
+        return outbox.source().isPresent()
+                && State.of(outbox.name(), view).flatMap(State::nextRow).isPresent();
+    }
+
     /** Emits a reset or the next rows of the pass. Returns false if neither was due. */
     static boolean step(StoredOutbox outbox, LogEntry entry, Emitter emitter, StateTransaction transaction) {
         long renumbering = transaction.revisionOf(entry) - entry.lsn().value();
@@ -171,7 +206,11 @@ public final class Captures {
     /** Emits the present row in place of a change that was set aside, because the copy may have later changes by now. */
     static void resend(
             StoredOutbox outbox, String routingKey, Bytes change, Emitter emitter, StateTransaction transaction) {
-        Optional<Bytes> key = outbox.source().flatMap(table -> table.rowOf(change));
+        // If a constructor has changed the routing key since, an event under the old one would not keep its order.
+        Optional<Bytes> key = outbox.source()
+                .flatMap(table -> table.rowOf(change)
+                        .filter(it ->
+                                RoutingKeys.of(it, table.rows().length()).utf8().equals(routingKey)));
         Optional<Bytes> row = key.flatMap(transaction::get);
         TupleReader in = new TupleReader(change);
         in.skip();

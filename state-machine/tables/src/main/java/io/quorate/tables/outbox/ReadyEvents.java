@@ -70,7 +70,8 @@ final class ReadyEvents implements StateView.Visitor {
                 page.cut,
                 view.get(StoreKeys.HEAD).orElse(Bytes.EMPTY),
                 shard.leases(),
-                Captures.isDue(outbox, load, shard.renumbering(), view),
+                Captures.isDue(outbox, load, shard.renumbering(), view)
+                        || !page.events.isEmpty() && Captures.hasPass(outbox, view),
                 skipped ? page.clockMillis : 0,
                 skipped ? Optional.of(page.freeAtMillis) : Optional.empty());
     }

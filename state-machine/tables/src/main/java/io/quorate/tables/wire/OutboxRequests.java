@@ -86,7 +86,7 @@ public final class OutboxRequests {
      * @param cut the page's routing keys that have further events
      * @param catalog changes whenever the shard's catalog does
      * @param leases false if the shard takes no {@link Claim} yet
-     * @param rowsDue whether an {@link Advance} would add events of a captured table
+     * @param rowsDue whether an {@link Advance} would add events of a captured table, now or perhaps once these are done
      * @param clockMillis the cluster time by which the keys were judged, which is that of the outbox's last command
      * @param freeAtMillis the cluster time at which the first of the skipped keys becomes ready
      */
