@@ -98,6 +98,7 @@
     <errorprone.version>2.54.0</errorprone.version>
     <awaitility.version>4.4.1</awaitility.version>
     <sqlite.version>3.55.0.0</sqlite.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <assertj.version>3.27.7</assertj.version>
     <japicmp.version>1.1.0</japicmp.version>
     <!-- What users' projects impose on Quorate in ForeignClassPathsTest. -->
@@ -189,6 +190,7 @@
       <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>${selenium.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite.version}</version></dependency>
+      <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
