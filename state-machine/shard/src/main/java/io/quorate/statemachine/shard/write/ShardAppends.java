@@ -435,7 +435,8 @@ public final class ShardAppends {
 
     /**
      * A standby's clock may be far ahead of its primary's cluster time, and would fire timers and expire idempotency keys early after a
-     * promotion. The first of them may be among the entries that are applied just before the promotion.
+     * promotion. It would also move the dates ahead permanently, because they add the primary's last reading of its wall clock to cluster
+     * time. The first timer, key or reading may be among the entries that are applied just before the promotion.
      */
     private boolean mustFollowPrimaryTime(List<LogRecord> records) {
         if (!shard.state().facts().standing().standby()) {
@@ -444,6 +445,7 @@ public final class ShardAppends {
         boolean followsEntries = records.size() > 1 || batcher.inFlight() > 0;
         return shard.state().facts().timers().pending() > 0
                 || shard.state().facts().idempotencyBytes() > 0
+                || shard.state().facts().wallClockOffsetMillis().isPresent()
                 || followsEntries && records.stream().anyMatch(record -> record.kind() == EntryKind.PROMOTE);
     }
 
