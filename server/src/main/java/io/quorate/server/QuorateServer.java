@@ -102,7 +102,11 @@ public final class QuorateServer implements AutoCloseable {
         this.heap = NodeModules.heap(settings.node);
         this.api = new ClusterApi(heap);
         this.health = new HealthCheck(name, api::recentStatus);
-        this.usage = new UsageMetrics(settings.node.dataDirectory(), threads);
+        this.usage = new UsageMetrics(
+                settings.node.dataDirectory(),
+                threads,
+                address -> settings.http.flatMap(
+                        port -> port.origin(settings.node.tls().isPresent(), ListenAddress.parse(address))));
         this.samples = new MetricsPage(metrics, health, settings.metricsLevel, Optional::empty, Optional.of(usage));
     }
 

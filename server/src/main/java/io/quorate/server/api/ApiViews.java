@@ -111,7 +111,8 @@ final class ApiViews {
             String commit,
             Integer featureLevel,
             NodeUsage.Disk disk,
-            NodeUsage.Writes writes) {}
+            NodeUsage.Writes writes,
+            String httpOrigin) {}
 
     record ShardView(
             String name,

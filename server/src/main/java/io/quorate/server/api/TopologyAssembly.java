@@ -29,6 +29,7 @@ import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.cluster.verdict.ShardCondition;
+import io.quorate.statemachine.cluster.verdict.ShardVerdict;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
@@ -39,6 +40,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -47,6 +49,16 @@ import java.util.stream.Stream;
 /** Presents a {@link ClusterStatus} as the API's topology. Pure, and used once. */
 final class TopologyAssembly {
     private static final int MAX_PROBLEMS = 20;
+
+    /** The findings that a shard's {@code problems} word by its leader and its members. */
+    private static final Set<Code> OF_MEMBERS = Set.of(
+            Code.SHARD_DOWN,
+            Code.PRIMARY_FENCED,
+            Code.REPLICA_DIVERGED,
+            Code.REPLICA_MISSING,
+            Code.REPLICA_PROBLEM,
+            Code.REPLICA_BEHIND,
+            Code.REPLICA_SUSPECT);
 
     private final ClusterStatus status;
     private final Optional<FailoverPolicy> policy;
@@ -82,7 +94,7 @@ final class TopologyAssembly {
             List<FailoverDecision> history,
             List<OperationStatus> operations) {
         status.nodes().forEach(node -> nodes.put(node.name(), node(node)));
-        status.shards().forEach(shard -> shards.put(shard.name(), shard(shard)));
+        status.verdicts().forEach(verdict -> shards.put(verdict.condition().name(), shard(verdict)));
         PlanView plan = failover.map(known -> PlanView.of(known.plan())).orElse(new PlanView(List.of(), List.of()));
         String planner = failover.map(known -> known.planner().value()).orElse(null);
         return new TopologyView(
@@ -124,24 +136,21 @@ final class TopologyAssembly {
                         .map(VersionRange::newest)
                         .orElse(null),
                 usage.flatMap(NodeUsage::disk).orElse(null),
-                usage.map(NodeUsage::writes).orElse(null));
+                usage.map(NodeUsage::writes).orElse(null),
+                usage.flatMap(NodeUsage::httpOrigin).orElse(null));
     }
 
     private static Health healthOf(Optional<Observation> suspicion, Health otherwise) {
         return suspicion.map(seen -> Health.valueOf(seen.state())).orElse(otherwise);
     }
 
-    private ShardView shard(ShardCondition shard) {
+    private ShardView shard(ShardVerdict verdict) {
+        ShardCondition shard = verdict.condition();
         shard.leader().ifPresentOrElse(leader -> addLeaderWork(shard.name(), leader), () -> addIdleStandbys(shard));
         List<MemberHealthView> members = shard.members().stream()
                 .map(member -> member(shard, member))
                 .sorted(Comparator.comparing(MemberHealthView::node))
                 .toList();
-        List<String> problems = new ArrayList<>(shard.stoppedBy().stream().toList());
-        members.stream()
-                .filter(member -> member.health() != Health.HEALTHY)
-                .forEach(member -> problems.add(member.node() + ": " + member.reason()));
-        ClusterStatus.State serving = problems.isEmpty() ? ClusterStatus.State.HEALTHY : ClusterStatus.State.DEGRADED;
         Optional<ReplicaStatus> replica =
                 shard.leader().or(() -> shard.replicas().stream().findFirst());
         Supplier<ShardDescriptor> listed = () -> shard.listed().orElseThrow().descriptor();
@@ -152,13 +161,27 @@ final class TopologyAssembly {
                         : listed.get().consensus().engine(),
                 replica.isPresent() ? replica.get().application() : listed.get().application(),
                 shard.lifecycle(),
-                shard.stoppedBy().isEmpty() ? serving : ClusterStatus.State.DOWN,
+                verdict.state(),
                 replica.isPresent() ? replica.get().isStandby() : listed.get().standby(),
                 shard.leader().map(leader -> leader.node().value()).orElse(null),
                 highest(shard, ReplicaStatus::epoch),
                 highest(shard, ReplicaStatus::appliedLsn),
-                problems,
+                problems(verdict, members),
                 members);
+    }
+
+    /** Words what is wrong with the leader and the members, and adds the other findings that are no notices. */
+    private static List<String> problems(ShardVerdict verdict, List<MemberHealthView> members) {
+        List<String> problems =
+                new ArrayList<>(verdict.condition().stoppedBy().stream().toList());
+        members.stream()
+                .filter(member -> member.health() != Health.HEALTHY)
+                .forEach(member -> problems.add(member.node() + ": " + member.reason()));
+        verdict.findings().stream()
+                .filter(finding -> finding.severity() != ClusterFinding.Severity.NOTICE)
+                .filter(finding -> !OF_MEMBERS.contains(finding.code()) && finding.code() != Code.SHARD_AT_RISK)
+                .forEach(finding -> problems.add(finding.message()));
+        return problems;
     }
 
     private MemberHealthView member(ShardCondition shard, ShardCondition.Member member) {
@@ -239,12 +262,11 @@ final class TopologyAssembly {
                 status.state(),
                 status.nodesUp(),
                 nodes.size(),
-                shards.values().stream()
-                        .filter(shard -> shard.problems().isEmpty())
-                        .count(),
-                shards.size(),
+                status.shardsHealthy(),
+                status.shardsKnown(),
                 status.findings().stream()
-                        .filter(finding -> finding.code() != Code.SHARD_AT_RISK)
+                        .filter(finding ->
+                                finding.code() != Code.SHARD_AT_RISK && finding.code() != Code.METADATA_VOTERS_FEW)
                         .map(this::asProblem)
                         .distinct()
                         .limit(MAX_PROBLEMS)
@@ -256,6 +278,10 @@ final class TopologyAssembly {
 
     /** Words a finding for {@code problems}, which has one line for a node or a shard. */
     private String asProblem(ClusterFinding finding) {
+        if (OF_MEMBERS.contains(finding.code())) {
+            return "shard " + finding.shard() + ": "
+                    + String.join("; ", shards.get(finding.shard()).problems());
+        }
         return switch (finding.code()) {
             case METADATA_UNAVAILABLE ->
                 "the metadata shard has no leader that answers, so the lists of nodes and shards may be out of date";
@@ -264,15 +290,6 @@ final class TopologyAssembly {
                         .map(NodeView::reason)
                         .map(reason -> "node " + finding.node() + ": " + reason)
                         .orElse(finding.message());
-            case SHARD_DOWN,
-                    PRIMARY_FENCED,
-                    REPLICA_DIVERGED,
-                    REPLICA_MISSING,
-                    REPLICA_PROBLEM,
-                    REPLICA_BEHIND,
-                    REPLICA_SUSPECT ->
-                "shard " + finding.shard() + ": "
-                        + String.join("; ", shards.get(finding.shard()).problems());
             default -> finding.message();
         };
     }

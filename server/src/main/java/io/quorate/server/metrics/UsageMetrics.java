@@ -30,6 +30,7 @@ import java.util.Properties;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +48,7 @@ public final class UsageMetrics implements NodeModule {
     private static final long WAIT_MILLIS = 50;
 
     private final Path dataDirectory;
+    private final Function<String, Optional<String>> httpOrigin;
     private volatile CpuShortage cpu = new CpuShortage();
     private final StoreMetrics stores = new StoreMetrics();
     private final ThreadFactory measurers;
@@ -56,7 +58,9 @@ public final class UsageMetrics implements NodeModule {
     private volatile long dueNanos = startNanos;
     private volatile Optional<DataSize> size = Optional.empty();
 
-    public UsageMetrics(Path dataDirectory, ThreadOwner threads) {
+    /** @param httpOrigin gives the origin of the HTTP port from the address at which other nodes reach this one */
+    public UsageMetrics(Path dataDirectory, ThreadOwner threads, Function<String, Optional<String>> httpOrigin) {
+        this.httpOrigin = httpOrigin;
         this.measurers = threads.tasks("data-size", Stop.FINISH);
         this.dataDirectory = dataDirectory;
     }
@@ -79,8 +83,9 @@ public final class UsageMetrics implements NodeModule {
     public void start(ModuleContext node) {
         stores.watch(node.settings().stores());
         cpu = node.shards().executors().threads().cpu();
+        Optional<String> origin = httpOrigin.apply(node.address());
         node.addUsageToStatus(() -> new NodeUsage(
-                version, size().map(DataSize::disk), writes(node.shards().all())));
+                version, size().map(DataSize::disk), writes(node.shards().all()), origin));
     }
 
     @Override

@@ -59,6 +59,22 @@ public record ListenAddress(String host, int port) {
         }
     }
 
+    /**
+     * Returns the origin under which a browser finds an HTTP port that listens here. A loopback port of a node that others reach over the
+     * network has none, because a link to it would lead to the viewer's own machine.
+     *
+     * @param node the address at which other nodes reach the same node
+     */
+    public Optional<String> origin(boolean tls, ListenAddress node) {
+        Optional<InetAddress> bound = lookUp();
+        if (bound.filter(InetAddress::isLoopbackAddress).isPresent()
+                && node.lookUp().filter(InetAddress::isLoopbackAddress).isEmpty()) {
+            return Optional.empty();
+        }
+        String name = bound.filter(InetAddress::isAnyLocalAddress).isPresent() ? node.host : host;
+        return Optional.of((tls ? "https://" : "http://") + new ListenAddress(name, port));
+    }
+
     @Override
     public String toString() {
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;

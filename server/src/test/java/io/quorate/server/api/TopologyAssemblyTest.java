@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -83,6 +86,40 @@ class TopologyAssemblyTest {
                 .containsExactly(10L, 0L, null);
         assertThat(topology.health().problems()).containsExactly("node n3: connection refused");
         assertThat(topology.health().state()).isEqualTo(ClusterStatus.State.DEGRADED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"messages_refused, DEGRADED, 0", "time_ahead, HEALTHY, 1"})
+    void aFindingOfAShardDecidesItsStateByItsSeverity(String code, ClusterStatus.State state, long healthy) {
+        IntStream.rangeClosed(1, 3).forEach(node -> replica(node, 1, 1));
+        ((ObjectNode) replies.get("n1:1"))
+                .putArray("findings")
+                .addObject()
+                .put("code", code)
+                .put("shard", "meta")
+                .put("message", "the finding");
+
+        TopologyView topology = topology();
+        assertThat(topology.health().state()).isEqualTo(state);
+        assertThat(topology.health().shardsHealthy()).isEqualTo(healthy);
+        assertThat(topology.shards().getFirst().state()).isEqualTo(state);
+        assertThat(topology.shards().getFirst().problems())
+                .isEqualTo(healthy == 1 ? List.of() : List.of("the finding"));
+    }
+
+    @Test
+    void fewerThanThreeVotersOfTheMetadataAreANotice() {
+        List<ObjectNode> replicas = List.of(replica(1, 1, 1), replica(2, 1, 1), replica(3, 1, 1));
+        assertThat(topology().health().findings()).isEmpty();
+
+        replicas.forEach(replica -> replica.withArray("/peers").remove(2));
+        replies.remove("n3:1");
+        assertThat(topology().health().state()).isEqualTo(ClusterStatus.State.HEALTHY);
+        assertThat(topology().health().findings()).singleElement().satisfies(finding -> {
+            assertThat(finding.code()).isEqualTo("metadata_voters_few");
+            assertThat(finding.shard()).isEqualTo("meta");
+            assertThat(finding.message()).contains("2 voters");
+        });
     }
 
     @Test

@@ -19,10 +19,8 @@ import io.quorate.statemachine.cluster.verdict.ShardCondition;
 import io.quorate.statemachine.cluster.verdict.SlowNodes;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.ClusterId;
-import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -103,9 +101,9 @@ public final class StatusCommand implements Callable<Integer> {
         Advice advice = cluster.advice();
         lines.addAll(FindingsText.lines(status.findings(), advice));
         describeVersionNeeds(status.versionNeeds(), lines);
-        status.metadataLeader()
-                .map(leader -> leader.peers().stream().map(Peer::role).toList())
-                .ifPresent(roles -> MetadataVoters.warn(Collections.frequency(roles, Role.VOTER), output));
+        if (status.nodes().size() == 1 && status.metadataLeader().isPresent()) {
+            MetadataVoters.warn(1, output); // A cluster of several nodes has a finding instead.
+        }
         return new Report(
                 summary.exitCode().status(), json(summary, advice, nodes), String.join(System.lineSeparator(), lines));
     }
@@ -119,8 +117,8 @@ public final class StatusCommand implements Callable<Integer> {
         json.put("cluster", status.cluster().map(ClusterId::toString).orElse(null));
         json.put("nodesUp", status.nodesUp());
         json.put("nodesKnown", status.nodes().size());
-        json.put("shardsHealthy", summary.shardsHealthy());
-        json.put("shardsKnown", summary.shards().count());
+        json.put("shardsHealthy", status.shardsHealthy());
+        json.put("shardsKnown", status.shardsKnown());
         json.put("problems", summary.problems());
         json.put(
                 "findings",

@@ -2,12 +2,10 @@ package io.quorate.cli.command.cluster;
 
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
-import io.quorate.statemachine.cluster.verdict.ShardCondition;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,19 +78,11 @@ record StatusSummary(Census census, ClusterStatus status) {
         return messages(Code.NO_CLUSTER).isEmpty() ? status.state().name().toLowerCase(Locale.ROOT) : "not-initialised";
     }
 
-    Stream<ShardCondition> shards() {
-        return status.shards().stream().filter(shard -> shard.lifecycle() != ShardRecord.State.REMOVING);
-    }
-
-    long shardsHealthy() {
-        return shards().filter(ShardCondition::isWhole).count();
-    }
-
     String text() {
         String how = state().replace('-', ' ');
-        String counts =
-                ", " + status.nodesUp() + " of " + Amount.of(status.nodes().size(), "node", "nodes") + " up, "
-                        + shardsHealthy() + " of " + Amount.of(shards().count(), "shard", "shards") + " healthy";
+        String counts = ", " + status.nodesUp() + " of "
+                + Amount.of(status.nodes().size(), "node", "nodes") + " up, " + status.shardsHealthy() + " of "
+                + Amount.of(status.shardsKnown(), "shard", "shards") + " healthy";
         return status.cluster().map(id -> "cluster " + id + ": " + how + counts).orElse(how)
                 + (problems().isEmpty() ? "" : ": " + String.join("; ", problems()));
     }

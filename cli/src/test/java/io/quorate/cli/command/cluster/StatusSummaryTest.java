@@ -240,7 +240,7 @@ class StatusSummaryTest {
         assertThat(summary.state()).isEqualTo("down");
         assertThat(summary.problems())
                 .containsExactly("n4 does not answer", "young: being created", "late: " + ShardCondition.NO_LEADER);
-        assertThat(summary.shards().count()).isEqualTo(2);
+        assertThat(summary.status().shardsKnown()).isEqualTo(2);
     }
 
     @Test
@@ -456,6 +456,14 @@ class StatusSummaryTest {
         assertThat(summary.status().findings()).extracting(ClusterFinding::name).containsExactly(codes.split(" "));
         assertThat(summary.exitCode().status()).isEqualTo(exit);
         assertThat(summary.text()).contains(summary.status().findings().get(0).message());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"messages_refused, 0", "time_ahead, 1"})
+    void aShardWithAWarningIsNotCountedAsHealthy(String code, int healthy) throws IOException {
+        assertThat(with("", "`findings`:[{`code`:`" + code + "`,`shard`:`orders`,`message`:`x`}]")
+                        .text())
+                .contains(healthy + " of 1 shard healthy");
     }
 
     @Test

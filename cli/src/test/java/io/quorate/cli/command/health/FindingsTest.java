@@ -49,14 +49,14 @@ class FindingsTest {
             run("shards create there --consensus paxos --nodes n2" + server);
             run("shards create both --consensus gossip --nodes n1,n2" + server);
             run("archive start there " + directory.resolve("archive") + server);
-            awaitFindings(nodes, 0);
+            awaitFindings(nodes, 0, "metadata_voters_few");
 
             second.access().reportRejection(Optional.of("its access file was rejected"));
             run("slots pause there archive" + server);
-            awaitFindings(nodes, 7, "access_file_rejected", "archive_stopped");
+            awaitFindings(nodes, 7, "access_file_rejected", "archive_stopped", "metadata_voters_few");
 
             nodes.stop(2);
-            awaitFindings(nodes, 5, "shard_down", "node_down", "shard_at_risk");
+            awaitFindings(nodes, 5, "shard_down", "node_down", "shard_at_risk", "metadata_voters_few");
             assertThat(get("/ready")).doesNotContain("\"ready\":false");
 
             // As if n1 had returned to a disk image from before the shard moved to n2.

@@ -89,6 +89,8 @@ class NodesCommandTest {
     void fewVotersOfTheMetadataAreWarnedOf() {
         assertThat(run(ExitCode.OK, "peers remove meta n3").err())
                 .contains("warning: the metadata shard has 2 voters", "quorate peers add meta");
+        nodes.eventually("status");
+        assertThat(nodes.attempt("status").out()).contains("notice metadata_voters_few", "has 2 voters");
         assertThat(run(ExitCode.OK, "peers add meta " + nodes.address(3)).err()).doesNotContain("warning");
     }
 }

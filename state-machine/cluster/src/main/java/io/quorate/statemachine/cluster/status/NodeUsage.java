@@ -6,8 +6,9 @@ import java.util.Optional;
  * A node's version and load, for the topology page.
  *
  * @param disk absent until it has been measured
+ * @param httpOrigin such as {@code https://n1.example.com:8001}, if those who reach the node can also reach its HTTP port
  */
-public record NodeUsage(String version, Optional<Disk> disk, Writes writes) {
+public record NodeUsage(String version, Optional<Disk> disk, Writes writes, Optional<String> httpOrigin) {
     /** The size and free space of the file system, and the size of the data directory on it. */
     public record Disk(long sizeBytes, long freeBytes, long dataBytes) {}
 

@@ -117,6 +117,7 @@ public record ClusterFinding(
         HANDLER_FAILING(Severity.WARNING),
         SHARD_CREATING(Severity.WARNING),
         SHARD_AT_RISK(Severity.WARNING),
+        METADATA_VOTERS_FEW(Severity.NOTICE),
         NO_ROOM_FOR_COPY(Severity.NOTICE),
         MIGRATION_RUNNING(Severity.NOTICE),
         EVENTS_PENDING(Severity.NOTICE),

@@ -142,6 +142,8 @@ final class ClusterJudge {
         shards.stream()
                 .filter(shard -> shard.lifecycle() != ShardRecord.State.REMOVING)
                 .forEach(this::judgeShard);
+        shards.forEach(
+                shard -> MetadataRedundancy.findingOf(shard, nodes.size()).ifPresent(findings::add));
         slow.explain(shards, findings);
         return new ClusterStatus(
                 cluster,

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.verdict;
 
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.VersionNeed;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
@@ -9,7 +10,9 @@ import io.quorate.statemachine.cluster.status.VersionNeeds;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The verdict on a cluster. Its nodes and shards are those that the metadata lists, or without that those that the nodes name.
@@ -28,7 +31,18 @@ public record ClusterStatus(
     public enum State {
         HEALTHY,
         DEGRADED,
-        DOWN
+        DOWN;
+
+        /** @param findings the worst first */
+        static State of(List<ClusterFinding> findings) {
+            return findings.isEmpty()
+                    ? HEALTHY
+                    : switch (findings.getFirst().severity()) {
+                        case CRITICAL -> DOWN;
+                        case WARNING -> DEGRADED;
+                        case NOTICE -> HEALTHY;
+                    };
+        }
     }
 
     /** A node of the cluster, with the {@code failure} that keeps it from serving and the monitor's {@code suspicion}. */
@@ -51,12 +65,32 @@ public record ClusterStatus(
 
     /** Returns the state by the worst finding. A notice leaves the cluster healthy. */
     public State state() {
-        return findings.stream()
-                .map(ClusterFinding::severity)
-                .findFirst()
-                .filter(worst -> worst != ClusterFinding.Severity.NOTICE)
-                .map(worst -> worst == ClusterFinding.Severity.CRITICAL ? State.DOWN : State.DEGRADED)
-                .orElse(State.HEALTHY);
+        return State.of(findings);
+    }
+
+    /** Returns the verdict on each shard. */
+    public List<ShardVerdict> verdicts() {
+        Map<String, List<ClusterFinding>> byShard =
+                findings.stream().collect(Collectors.groupingBy(ClusterFinding::shard));
+        return shards.stream()
+                .map(shard -> new ShardVerdict(shard, byShard.getOrDefault(shard.name(), List.of())))
+                .toList();
+    }
+
+    /** Counts the shards, apart from those that are being removed. */
+    public int shardsKnown() {
+        return (int) shards.stream().filter(ClusterStatus::stays).count();
+    }
+
+    /** Counts those of {@link #shardsKnown} that are healthy. */
+    public long shardsHealthy() {
+        return verdicts().stream()
+                .filter(verdict -> stays(verdict.condition()) && verdict.state() == State.HEALTHY)
+                .count();
+    }
+
+    private static boolean stays(ShardCondition shard) {
+        return shard.lifecycle() != ShardRecord.State.REMOVING;
     }
 
     /** Returns what still needs old apply versions. That is no finding, and does not affect the state. */

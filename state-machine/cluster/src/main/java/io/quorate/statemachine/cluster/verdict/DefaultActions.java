@@ -361,6 +361,9 @@ final class DefaultActions {
                         WAIT_FOR_NODES,
                         giveUp("shards", "remove", shard).explained("If it cannot be created, remove it."));
             case SHARD_AT_RISK -> List.of(WAIT.explained("Stop no other node until its replicas are repaired."));
+            case METADATA_VOTERS_FEW ->
+                List.of(inspect("Add voters with 'quorate peers add meta HOST:PORT' until it has "
+                        + MetadataRedundancy.ENOUGH + "."));
             case NO_ROOM_FOR_COPY ->
                 List.of(
                         inspect("Free space, or enlarge the disk."),
