@@ -36,7 +36,12 @@ final class GeneratedAnswers implements AutoCloseable {
                 .put("cluster", "c1")
                 .put("answeredBy", "n1")
                 .put("metadataLeader", "n1");
-        topology.putObject("health").put("state", "healthy").putArray("findings");
+        ObjectNode health = topology.putObject("health").put("state", "healthy");
+        health.put("nodesUp", 3)
+                .put("nodesKnown", 3)
+                .put("shardsHealthy", shards)
+                .put("shardsKnown", shards);
+        health.putArray("findings");
         topology.putObject("caller").put("name", "ada").put("role", "operator").put("mayOperate", true);
         List.of("standbys", "rebuilds", "history").forEach(topology::putArray);
         List<String> nodes = List.of("n1", "n2", "n3");

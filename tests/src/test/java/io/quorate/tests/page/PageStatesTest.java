@@ -5,9 +5,11 @@ import static io.quorate.tests.page.Browser.shard;
 import static io.quorate.tests.page.GeneratedAnswers.add;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.ui.TopologyPage;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -86,9 +88,8 @@ class PageStatesTest {
             report("shard_at_risk", "warning", "s" + i);
         }
         open("1 shard is down");
-        assertThat(browser.texts("#problems button")).containsExactly("Shard s900", "100 shards");
-        browser.awaitText(
-                "#problems", "s900 has a problem", "shard_down", "May give up data. Repair it.", "and 99 more");
+        assertThat(browser.texts("#problems button")).containsExactly("Shard s900", "100 shards", "Show the other 99");
+        browser.awaitText("#problems", "s900 has a problem", "shard_down", "May give up data. Repair it.");
         assertThat(browser.texts("#problems .steps code"))
                 .containsExactly("quorate salvage rebuild s900", "quorate salvage rebuild s500");
         assertThat(browser.texts(NAMES)).hasSize(25).startsWith("s900", "s500", "s501");
@@ -98,8 +99,100 @@ class PageStatesTest {
         assertThat(browser.texts(NAMES)).hasSize(11).startsWith("s77", "s770");
         browser.press(" node:n9");
         browser.awaitText("#shards", "No shard matches");
-        browser.click("#problems li:last-child button");
+        browser.click("#problems .problem:last-child > button");
         browser.awaitText("#shards", "100 of 1,000");
+    }
+
+    @Test
+    void eachOfManyFindingsOfOneCodeCanBeReadInTheListAndAtItsShard() {
+        cluster = GeneratedAnswers.cluster(5);
+        for (int i = 0; i < 4; i++) {
+            cluster.withObject("/shards/" + i).put("state", "degraded");
+            report("messages_refused", "warning", "s" + i);
+        }
+        open("degraded");
+
+        browser.click("#problems [aria-expanded=false]");
+        browser.awaitText("#problems", "s1 has a problem", "s3 has a problem", "quorate salvage rebuild s3");
+        browser.click("#shards [aria-pressed]");
+        assertThat(browser.texts(NAMES)).containsExactly("s0", "s1", "s2", "s3");
+        browser.click(shard("s2") + " button");
+        browser.awaitText(".details", "s2 has a problem", "messages_refused", "quorate salvage rebuild s2");
+    }
+
+    @Test
+    void theAddressAndTheListingAgreeAfterBackAndInANewPage() {
+        cluster.withObject("/shards/2").put("state", "degraded");
+        open("healthy");
+        browser.tabTo("#shards select");
+        browser.press("B");
+        browser.click("#shards [aria-pressed]");
+        browser.click(".jumps [href='#nodes']");
+        browser.press("/", "s0");
+        browser.awaitText("#shards", "No shard matches");
+
+        browser.back();
+        Browser.eventually(() -> assertThat(browser.texts(NAMES)).containsExactly("s2"));
+        assertThat(browser.script("return filter.value")).isEqualTo("");
+        assertThat(browser.address()).endsWith("?problems=only&order=name#nodes");
+
+        browser.open(answers.port(), TopologyPage.PATH + "?problems=only&order=name");
+        browser.click("#shards [aria-pressed=true]");
+        assertThat(browser.texts(NAMES)).containsExactly("s0", "s1", "s2");
+    }
+
+    @Test
+    void signingOutRemovesTheErrorOfAnAction() {
+        answers.requireToken("right");
+        open("Sign in");
+        browser.press("right", Keys.ENTER);
+        browser.click(action("Start maintenance of n2"));
+        browser.script("for (const id of ['confirm', 'cancel']) document.getElementById(id).click()");
+        browser.awaitText("#notices", "did not answer");
+
+        browser.click("header button:last-child");
+        browser.awaitText("h1", "Sign in");
+        assertThat(browser.texts("#notices")).containsExactly("");
+    }
+
+    @Test
+    void onAPhoneNoLinkOfTheHeaderBreaks() {
+        browser.resize(390, 800);
+        try {
+            open("healthy");
+            assertThat(browser.script("return [innerWidth, document.documentElement.scrollWidth <= innerWidth]"))
+                    .isEqualTo(List.of(390L, true));
+            assertThat(browser.script("""
+                            return [...document.querySelectorAll('.jumps a')].map(link => {
+                              const text = new Range();
+                              text.selectNodeContents(link);
+                              return link.scrollWidth <= link.clientWidth ? text.getClientRects().length : 0;
+                            })""")).isEqualTo(Collections.nCopies(6, 1L));
+        } finally {
+            browser.resize(1280, 1600);
+        }
+    }
+
+    @Test
+    void aPageWithATokenStaysAndLinksToTheOtherNodesWhenItsNodeIsGone() throws IOException {
+        try (GeneratedAnswers second = new GeneratedAnswers()) {
+            String other = "http://127.0.0.1:" + second.port();
+            cluster.withObject("/nodes/0").put("httpOrigin", "http://127.0.0.1:" + answers.port());
+            cluster.withObject("/nodes/1").put("httpOrigin", other);
+            answers.requireToken("right");
+            open("Sign in");
+            browser.press("right", Keys.ENTER);
+            browser.awaitText("h1", "healthy");
+
+            browser.script("window.polls = 0; const real = fetch; fetch = (...call) => (polls++, real(...call))");
+            answers.close();
+            browser.script("polls = 0");
+            Browser.eventually(() ->
+                    assertThat((Long) browser.script("return window.polls")).isGreaterThan(3));
+            browser.awaitText("#verdict", "Stale", "Open this page on");
+            assertThat(browser.script("return [...document.querySelectorAll('#verdict a')].map(link => link.href)"))
+                    .isEqualTo(List.of(other + TopologyPage.PATH));
+        }
     }
 
     @Test

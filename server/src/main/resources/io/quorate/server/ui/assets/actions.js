@@ -104,12 +104,13 @@ export function removeReplica(name, node) {
   return ({ shards }) => {
     const shard = shards.find((each) => each.name === name);
     const handover = shard?.leader === node ? " It is the leader, so writes pause briefly." : "";
+    const witness = shard?.replicas.some((each) => each.node === node && each.role === "witness");
     return {
       verb: "Remove",
       title: `Remove ${node} from ${name}`,
       destructive: true,
-      consequence: `${node} leaves ${name}, and its copy of the data is deleted permanently.${handover}`,
-      warning: shard && riskOfRemoval(shard, node),
+      consequence: `${node} leaves ${name}, and its ${witness ? "log" : "copy of the data"} is deleted permanently.${handover}`,
+      warning: shard && [riskOfRemoval(shard, node), !witness && lastCopy(shard, node)].filter(Boolean).join(" "),
       obstacle:
         whyUnchangeable(shard) ||
         (!shard?.replicas.some((each) => each.node === node) && `${node} no longer has a replica of ${name}.`) ||
@@ -137,6 +138,17 @@ function riskOfRemoval(shard, node) {
   return margin === 0
     ? `${left} One more failure would stop all writes.`
     : `${left} A majority survives ${count(margin, "more failure")}.`;
+}
+
+/**
+ * @param {Shard} shard
+ * @param {string} node
+ */
+function lastCopy(shard, node) {
+  const remaining = shard.replicas.filter((each) => each.node !== node);
+  const copies = remaining.filter((each) => each.role !== "witness");
+  const reason = copies.length < remaining.length ? " A witness holds none." : "";
+  return copies.length === 1 && `Only one copy of the data is left, on ${copies[0]?.node}.${reason}`;
 }
 
 /**

@@ -5,7 +5,7 @@
  * @typedef {"healthy" | "degraded" | "down"} State
  * @typedef {{name: string, address: string, zone?: string, reachable: boolean, health: Health, reason?: string,
  *   maintenance: boolean, spare: boolean, version?: string, release?: string, commit?: string,
- *   featureLevel?: number, disk?: Disk, writes?: Writes}} Node
+ *   featureLevel?: number, disk?: Disk, writes?: Writes, httpOrigin?: string}} Node
  * @typedef {{sizeBytes: number, freeBytes: number, dataBytes: number}} Disk
  * @typedef {{uptimeMillis: number, entries: number, batches: number, batchMicros: number}} Writes
  * @typedef {{node: string, role: string, health: Health, reason?: string, lagEntries?: number}} Replica
@@ -27,7 +27,8 @@
  * @typedef {{name: string, role: string, mayOperate: boolean, reason?: string}} Caller
  * @typedef {{text?: string, commandLine?: string, placeholders?: string, givesUpData: boolean}} Step
  * @typedef {{code: string, severity: string, node?: string, shard?: string, message: string, steps: Step[]}} Finding
- * @typedef {{state: State, findings: Finding[]}} ClusterHealth
+ * @typedef {{state: State, nodesUp: number, nodesKnown: number, shardsHealthy: number, shardsKnown: number,
+ *   findings: Finding[]}} ClusterHealth
  * @typedef {{cluster: string, answeredBy: string, metadataLeader?: string, health: ClusterHealth, nodes: Node[],
  *   shards: Shard[], standbys: Standby[], rebuilds: Rebuild[], planner?: Planner, history: Decision[],
  *   routes?: Route[], operations?: Operation[], caller: Caller}} Topology

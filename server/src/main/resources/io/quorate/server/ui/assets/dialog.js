@@ -5,7 +5,7 @@
 import { send } from "./api.js";
 import { byId, h, render, withValue } from "./dom.js";
 import { label } from "./format.js";
-import { poll, state, update, whyReadOnly } from "./state.js";
+import { changes, poll, state, update, whyReadOnly } from "./state.js";
 import { callout, icon } from "./widgets.js";
 
 /** @typedef {{operation: Operation, choices: Record<string, string>, running?: Proposal, problem?: Problem}} Attempt */
@@ -22,6 +22,14 @@ let shown;
 let notices = [];
 let noticeKeys = 0;
 let running = 0;
+let signOuts = 0;
+
+// The next user of this tab sees no result of an earlier user's action, not even one that is still running.
+changes.addEventListener("signout", () => {
+  signOuts++;
+  notices = [];
+  shown = undefined;
+});
 
 /**
  * A disabled button stays focusable and tells its reason when pressed, since touch screens have no tooltips.
@@ -74,9 +82,11 @@ async function run(attempt, proposal) {
   if (attempt.running || whyDisabled(proposal)) return;
   Object.assign(attempt, { running: proposal, problem: undefined });
   running++;
+  const signOutsBefore = signOuts;
   const dismissProgress = notify("unknown", `${proposal.title}: in progress…`);
   const { problem } = await send({ timeoutMillis: 30_000, ...proposal.call });
   running--;
+  if (signOuts !== signOutsBefore) return;
   Object.assign(attempt, { running: undefined, problem });
   const watched = dialog.open && shown === attempt;
   if (watched && !problem) dialog.close();

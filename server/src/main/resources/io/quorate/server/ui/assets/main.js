@@ -9,7 +9,7 @@ import { nodesSection } from "./nodes.js";
 import { routesSection } from "./routes.js";
 import { shardsSection } from "./shards.js";
 import { signInSection } from "./sign-in.js";
-import { askForToken, changes, isStale, poll, state, whyReadOnly } from "./state.js";
+import { askForToken, changes, followAddress, isStale, poll, state, whyReadOnly } from "./state.js";
 import { headline, problemsSection, verdictSection } from "./verdict.js";
 import { badge, callout } from "./widgets.js";
 
@@ -95,6 +95,7 @@ function sections(topology) {
 }
 
 changes.addEventListener("change", drawOrExplain);
+window.addEventListener("popstate", followAddress);
 document.addEventListener("visibilitychange", () => {
   if (!document.hidden && !state.signIn) void poll();
 });

@@ -2,6 +2,7 @@
 /** @import {Route, RoutePart, Shard, Topology} from "./api.js" */
 import { h } from "./dom.js";
 import { number } from "./format.js";
+import { shardsLink } from "./shards.js";
 import { shardStatus } from "./status.js";
 import { badge, empty, foldedList, section } from "./widgets.js";
 
@@ -27,7 +28,12 @@ function routeItem({ name, kind, parts }, shards) {
   return h(
     "li",
     { key: name },
-    h("p.row", {}, h("strong.grow", {}, name), h("span.muted", {}, kind === "hash" ? "By hash" : "By ranges")),
+    h(
+      "p.row",
+      {},
+      h("strong.grow", {}, shardsLink(name, `route:${name}`)),
+      h("span.muted", {}, kind === "hash" ? "By hash" : "By ranges"),
+    ),
     foldedList(`parts of ${name}`, parts, (part) => partItem(part, arcs, shards.get(part.shard))),
   );
 }

@@ -3,18 +3,20 @@
 import { addReplica, removeReplica, transferLeadership } from "./actions.js";
 import { actionButton } from "./dialog.js";
 import { byId, h, withValue } from "./dom.js";
+import { findingView } from "./findings.js";
 import { compareNames, label, lagText, number } from "./format.js";
-import { state, toggle, update } from "./state.js";
+import { findingsOf, matchingShards, ORDERS, orderNamed } from "./listing.js";
+import { list, state, toggle, update } from "./state.js";
 import { isMultiMaster, shardStatus } from "./status.js";
 import { badge, empty, icon, rank, section, toneOf } from "./widgets.js";
 
 const PAGE_SIZE = 25;
 
-/** @type {Record<string, {text: string, weigh: (shard: Shard) => number}>} */
-const ORDERS = {
-  problems: { text: "Problems first", weigh: (shard) => rank(shardStatus(shard)) },
-  lag: { text: "Most lag first", weigh: (shard) => -maxLag(shard) },
-  name: { text: "By name", weigh: () => 0 },
+/** @type {Record<keyof typeof ORDERS, (shard: Shard) => number>} */
+const WEIGHTS = {
+  problems: (shard) => rank(shardStatus(shard)),
+  lag: (shard) => -maxLag(shard),
+  name: () => 0,
 };
 
 /**
@@ -25,34 +27,10 @@ const ORDERS = {
 export function shardsLink(text, filter) {
   const onclick = () => {
     if (filter.startsWith("shard:")) state.unfolded.add(filter);
-    setFilter(filter, false);
+    list({ filter, problemsOnly: false });
     byId("shards").focus();
   };
   return h("button.link", { onclick }, text);
-}
-
-/** @param {string} filter */
-function setFilter(filter, problemsOnly = state.problemsOnly) {
-  update({ filter, problemsOnly, page: 0 });
-  history.replaceState(null, "", filter ? `?${new URLSearchParams({ filter })}` : location.pathname);
-}
-
-/**
- * A word matches a part of any field, and `field:value` the whole of one.
- * @param {Shard} shard
- * @param {string} word
- */
-function matches(shard, word) {
-  if (word.startsWith("finding:"))
-    return state.topology?.health.findings.some(
-      (found) => found.shard === shard.name && `finding:${found.code}` === word,
-    );
-  const { name, engine, application, leader = "" } = shard;
-  const fields = Object.entries({ shard: name, engine, application, leader, state: shardStatus(shard) });
-  for (const replica of shard.replicas) fields.push(["node", replica.node]);
-  return fields.some(
-    ([field, value]) => value.toLowerCase().includes(word) || `${field}:${value.toLowerCase()}` === word,
-  );
 }
 
 /**
@@ -65,16 +43,13 @@ function maxLag(shard) {
 
 /** @param {Topology} topology */
 export function shardsSection(topology) {
-  const words = state.filter.toLowerCase().split(/\s+/).filter(Boolean);
-  const weigh = ORDERS[state.order]?.weigh ?? (() => 0);
-  const found = topology.shards
-    .filter(
-      (shard) => !(state.problemsOnly && shard.state === "healthy") && words.every((word) => matches(shard, word)),
-    )
-    .sort((a, b) => weigh(a) - weigh(b) || compareNames(a.name, b.name));
+  const weigh = WEIGHTS[state.listing.order];
+  const found = matchingShards(topology, state.listing).sort(
+    (a, b) => weigh(a) - weigh(b) || compareNames(a.name, b.name),
+  );
   const page = Math.max(0, Math.min(state.page, Math.ceil(found.length / PAGE_SIZE) - 1));
   const rows = found.slice(page * PAGE_SIZE, (page + 1) * PAGE_SIZE).flatMap((shard) => shardRows(topology, shard));
-  const clear = h("button.link", { onclick: () => setFilter("", false) }, "Show all shards");
+  const clear = h("button.link", { onclick: () => list({ filter: "", problemsOnly: false }) }, "Show all shards");
   return section(
     "shards",
     "Shards",
@@ -93,29 +68,33 @@ export function shardsSection(topology) {
  * @param {number} total
  */
 function tools(found, total) {
-  const { filter, problemsOnly, order } = state;
+  const { filter, problemsOnly, order } = state.listing;
   return [
     h("span.muted", { role: "status" }, found === total ? number(total) : `${number(found)} of ${number(total)}`),
     h("input.end", {
       id: "filter",
       type: "search",
       size: 32,
-      placeholder: "Filter by name, node, engine or state",
+      placeholder: "Filter by name, route or node",
       "aria-label": "Filter shards",
       "aria-keyshortcuts": "/",
       autocomplete: "off",
       value: filter,
-      oninput: withValue(setFilter),
+      oninput: withValue((value) => list({ filter: value }, true)),
     }),
-    h("button", { "aria-pressed": problemsOnly, onclick: () => setFilter(filter, !problemsOnly) }, "Problems only"),
+    h(
+      "button",
+      { "aria-pressed": problemsOnly, onclick: () => list({ problemsOnly: !problemsOnly }) },
+      "Problems only",
+    ),
     h(
       "select",
       {
         "aria-label": "Order of shards",
         value: order,
-        oninput: withValue((value) => update({ order: value, page: 0 })),
+        oninput: withValue((value) => list({ order: orderNamed(value) })),
       },
-      ...Object.entries(ORDERS).map(([value, { text }]) => h("option", { value }, text)),
+      ...Object.entries(ORDERS).map(([value, text]) => h("option", { value }, text)),
     ),
   ];
 }
@@ -163,10 +142,17 @@ function shardRows(topology, shard) {
   );
   if (!unfolded) return [row];
   const facts = `Application ${shard.application}${isMultiMaster(shard) ? "" : ` · epoch ${shard.epoch}`}`;
-  const problems = shard.problems.filter((text) => !replicas.some(({ node, reason }) => text === `${node}: ${reason}`));
+  const findings = findingsOf(topology, shard);
+  // A shard that is being removed or restored has no finding that says why it takes no writes.
+  const problems = shard.problems.filter(
+    (text) => findings.length === 0 && !replicas.some(({ node, reason }) => text === `${node}: ${reason}`),
+  );
   const details = h(
     "ul.items",
     {},
+    ...findings.map((finding, index) =>
+      h("li.problem", { key: `finding ${index}` }, badge(finding.severity), findingView(finding)),
+    ),
     ...replicas.map((replica) => replicaItem(topology, shard, replica)),
     h(
       "li.row",

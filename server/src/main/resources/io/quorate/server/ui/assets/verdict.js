@@ -1,16 +1,18 @@
 // The top of the page: one sentence on the cluster, and the findings that the node reports.
-/** @import {Finding, Step, Topology} from "./api.js" */
+/** @import {Finding, Topology} from "./api.js" */
 /** @import {Tone} from "./widgets.js" */
 import { h } from "./dom.js";
+import { findingView } from "./findings.js";
 import { count, duration, number, time } from "./format.js";
+import { otherPages } from "./others.js";
 import { shardsLink } from "./shards.js";
-import { isStale, state } from "./state.js";
+import { isStale, state, toggle } from "./state.js";
 import { shardStatus } from "./status.js";
 import { badge, foldedList, icon, section } from "./widgets.js";
 
-/** @typedef {{tone: Tone, title: string, text: string, command?: string}} Verdict */
+/** @typedef {{tone: Tone, title: string, text: string, command?: string, others?: {node: string, href: string}[]}} Verdict */
 
-/** More findings than this of one code share one line, since one dead node affects all of its shards. */
+/** More findings than this of one code share one line until it is unfolded, since one dead node affects all of its shards. */
 const MAX_SEPARATE = 3;
 
 /** @returns {Verdict} */
@@ -19,11 +21,13 @@ export function headline() {
   if (!topology) return headlineWithoutData();
   if (isStale()) {
     const age = `This is the cluster as of ${time(receivedAt)}, ${duration(Date.now() - receivedAt)} ago.`;
-    const text = `${age} The page keeps trying; you can also open it on another node. ${problem?.detail ?? ""}`;
-    return { tone: "warn", title: `Stale: no current data from ${topology.answeredBy}`, text };
+    const others = otherPages(topology, new URL(location.href));
+    const advice = others.length > 0 ? "" : "; you can also open it on another node";
+    const text = `${age} The page keeps trying${advice}. ${problem?.detail ?? ""}`;
+    return { tone: "warn", title: `Stale: no current data from ${topology.answeredBy}`, text, others };
   }
   const down = topology.shards.filter((shard) => shardStatus(shard) === "down").length;
-  const silent = topology.nodes.filter((node) => !node.reachable).length;
+  const silent = topology.health.nodesKnown - topology.health.nodesUp;
   const nodes = silent > 0 ? `${count(silent, "node does", "nodes do")} not answer.` : "Every node answers.";
   if (topology.health.state === "down") {
     const title = down > 0 ? `${count(down, "shard is", "shards are")} down` : "The metadata shard is down";
@@ -57,12 +61,14 @@ function headlineWithoutData() {
 }
 
 /** @param {Verdict} verdict */
-export function verdictSection({ tone, title, text, command }) {
+export function verdictSection({ tone, title, text, command, others = [] }) {
   const words = h(
     "div",
     {},
     h("h1", { "aria-live": "polite" }, title),
     h("p", {}, `${text} `, command && h("code", {}, command)),
+    others.length > 0 &&
+      h("p.row", {}, "Open this page on", ...others.map(({ node, href }) => h("a", { key: node, href }, node))),
   );
   return h(
     `section.verdict.${tone}`,
@@ -73,58 +79,57 @@ export function verdictSection({ tone, title, text, command }) {
 }
 
 /** @param {Topology} topology */
-function figures({ nodes, shards }) {
+function figures({ health, shards }) {
   const replicas = shards.flatMap((shard) => shard.replicas);
-  const shares = {
-    "Nodes up": nodes.map((node) => node.reachable),
-    "Healthy shards": shards.map((shard) => shard.state === "healthy"),
-    "Healthy replicas": replicas.map((replica) => replica.health === "healthy"),
-  };
-  const views = Object.entries(shares).map(([name, good]) =>
-    h(
-      "div",
-      {},
-      h("dt.muted", {}, name),
-      h("dd", {}, `${number(good.filter(Boolean).length)} of ${number(good.length)}`),
-    ),
+  const shares = [
+    { name: "Nodes up", good: health.nodesUp, all: health.nodesKnown },
+    { name: "Healthy shards", good: health.shardsHealthy, all: health.shardsKnown },
+    {
+      name: "Healthy replicas",
+      good: replicas.filter((each) => each.health === "healthy").length,
+      all: replicas.length,
+    },
+  ];
+  const views = shares.map(({ name, good, all }) =>
+    h("div", {}, h("dt.muted", {}, name), h("dd", {}, `${number(good)} of ${number(all)}`)),
   );
   return h("dl.figures", {}, ...views);
 }
 
 /** @param {Topology} topology */
 export function problemsSection({ health: { findings } }) {
-  const rows = [...new Set(findings.map(({ code }) => code))].flatMap((code) => {
-    const alike = findings.filter((finding) => finding.code === code);
-    const shown = alike.length > MAX_SEPARATE ? alike.slice(0, 1) : alike;
-    return shown.map((finding, index) => ({ finding, key: `${code} ${index}`, more: alike.length - shown.length }));
-  });
+  const groups = [...Map.groupBy(findings, ({ code }) => code).values()];
+  const rows = groups.flatMap((alike) =>
+    (alike.length > MAX_SEPARATE ? alike.slice(0, 1) : alike).map((finding, index) => ({
+      finding,
+      key: `${finding.code} ${index}`,
+      more: alike.length > MAX_SEPARATE ? alike.slice(1) : [],
+    })),
+  );
   const list = foldedList("problems", rows, ({ finding, key, more }) =>
     h(
       "li.problem",
       { key },
       badge(finding.severity),
-      subject(finding, more),
-      h(
-        "div",
-        {},
-        h("p", {}, more > 0 ? `${finding.message}, and ${number(more)} more` : finding.message),
-        h("p.muted", {}, h("code", {}, finding.code), more > 0 && " These steps are for the first of them."),
-        h("ol.steps", {}, ...finding.steps.map(stepView)),
-      ),
+      subject(finding, more.length),
+      h("div", {}, findingView(finding), more.length > 0 && moreFindings(`finding:${finding.code}`, more)),
     ),
   );
   return rows.length > 0 && section("problems", "Problems", [], list);
 }
 
-/** @param {Step} step */
-function stepView({ text, commandLine, placeholders, givesUpData }) {
+/**
+ * @param {string} key
+ * @param {Finding[]} findings
+ */
+function moreFindings(key, findings) {
+  const unfolded = state.unfolded.has(key);
+  const text = `${unfolded ? "Hide" : "Show"} the other ${number(findings.length)}`;
   return h(
-    "li",
+    "div",
     {},
-    givesUpData && h("strong", {}, "May give up data. "),
-    text && `${text} `,
-    commandLine && h("code", {}, commandLine),
-    placeholders && h("span.muted", {}, ` ${placeholders}`),
+    h("button.link", { "aria-expanded": unfolded, onclick: () => toggle(key) }, icon("unfold"), text),
+    ...(unfolded ? findings.map(findingView) : []),
   );
 }
 
