@@ -258,6 +258,18 @@ tests:
           - {labels: '{alertname="QuorateHandlerFailing", shard="s", request="Bug"}', value: 1}
       - {expr: *firing, eval_time: 20m, exp_samples: []}
 
+  - name: an outbox that is nearly full is reported
+    interval: 1m
+    input_series:
+      - *scraped
+      - {series: 'quorate_outbox_full_ratio{shard="s", outbox="mails"}', values: 0.8x9}
+      - {series: 'quorate_outbox_full_ratio{shard="s", outbox="bills"}', values: 0.79x9}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="QuorateOutboxNearlyFull", shard="s", outbox="mails"}', value: 1}
+
   - name: a gossip replica stays away
     interval: 1m
     input_series:

@@ -187,6 +187,15 @@ groups:
           description: >-
             Look for long garbage collections, packet loss or a slow disk. `quorate failover history` lists deliberate moves.
 
+      # The finding outbox_filling warns from a tenth on.
+      - alert: QuorateOutboxNearlyFull
+        expr: max by (cluster, shard, outbox) (quorate_outbox_full_ratio) >= 0.8
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The outbox {{ $labels.outbox }} of {{ $labels.shard }} has used 80% of its limit or more."
+          description: "At the limit, the commands that emit to it are refused. Start its consumer, and follow the steps of quorate status."
+
       # The share keeps one caller's bad input silent. The finding handler_failing covers a request whose every call fails.
       - alert: QuorateHandlerFailing
         expr: |

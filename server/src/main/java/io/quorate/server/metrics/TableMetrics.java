@@ -15,9 +15,13 @@ final class TableMetrics {
     static List<MetricFamilySamples> collect(Collection<ManagedShard> shards) {
         List<String> labels = List.of("outbox", "shard");
         GaugeMetricFamily pending = new GaugeMetricFamily(
-                "quorate_outbox_pending_events", "Events that no relay has delivered, up to 100,000.", labels);
+                "quorate_outbox_pending_events", "Events that no consumer has acknowledged.", labels);
         GaugeMetricFamily age = new GaugeMetricFamily(
                 "quorate_outbox_age_seconds", "A lower bound of the age of the oldest pending event.", labels);
+        GaugeMetricFamily setAside =
+                new GaugeMetricFamily("quorate_outbox_set_aside_events", "Events that wait for an operator.", labels);
+        GaugeMetricFamily full = new GaugeMetricFamily(
+                "quorate_outbox_full_ratio", "The part of its limit that an outbox has used.", labels);
         GaugeMetricFamily blocked = new GaugeMetricFamily(
                 "quorate_indexes_blocked", "Unique indexes that duplicates keep unready.", List.of("shard"));
         List<String> ofShard = List.of("shard");
@@ -38,11 +42,13 @@ final class TableMetrics {
                     refused.addMetric(List.of(name), report.messages().refused());
                     for (Backlog backlog : report.backlogs()) {
                         pending.addMetric(List.of(backlog.outbox(), name), backlog.events());
+                        setAside.addMetric(List.of(backlog.outbox(), name), backlog.setAside());
+                        full.addMetric(List.of(backlog.outbox(), name), backlog.fullPercent() / 100.0);
                         age.addMetric(
                                 List.of(backlog.outbox(), name),
                                 backlog.ageSeconds(nowMillis).orElse(0L));
                     }
                 }));
-        return List.of(pending, age, blocked, undelivered, messageAge, refused);
+        return List.of(pending, age, setAside, full, blocked, undelivered, messageAge, refused);
     }
 }

@@ -157,6 +157,7 @@ class CommandAnswersTest {
                 "app query events x",
                 "tables list events",
                 "tables call events Request",
+                "tables outbox events o",
                 "tables refused events",
                 "tables lost events",
                 "tables requests events",

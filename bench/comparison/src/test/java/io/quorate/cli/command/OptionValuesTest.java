@@ -247,6 +247,7 @@ class OptionValuesTest {
             Map.entry("ADDRESS", "127.0.0.1:1"),
             Map.entry("HOST:PORT", "127.0.0.1:1"),
             Map.entry("TABLE", "orders"),
+            Map.entry("OUTBOX", "payments"),
             Map.entry("REQUEST", "Place"),
             Map.entry("JSON", "{}"),
             Map.entry("BUILD", "target/classes"),

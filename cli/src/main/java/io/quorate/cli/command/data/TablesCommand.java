@@ -54,6 +54,7 @@ import tools.jackson.databind.util.RawValue;
             TablesExportCommand.class,
             TablesCommand.Import.class,
             TablesCallCommand.class,
+            TablesOutboxCommand.class,
             TablesRefusedCommand.class,
             TablesLostCommand.class,
             TablesRequestsCommand.class
@@ -163,7 +164,9 @@ public final class TablesCommand extends CommandGroup {
                         + Amount.of(outbox.pending(), "pending event", "pending events")
                         + outbox.oldestAgeSeconds()
                                 .map(age -> ", the oldest for at least " + age + " s")
-                                .orElse(""));
+                                .orElse("")
+                        + (outbox.setAside() > 0 ? "; " + outbox.setAside() + " set aside" : "")
+                        + (outbox.fullPercent() > 0 ? "; " + outbox.fullPercent() + "% full" : ""));
             }
             all.messages()
                     .ifPresent(it -> lines.add("messages: " + it.pending() + " pending"

@@ -33,9 +33,11 @@ public final class NodeCommands {
                 || command.startsWith(OUTBOX);
     }
 
-    /** Returns what the audit log says of a correction, which is none of the row's values. It is empty for any other command. */
+    /** Returns what the audit log says of a correction or of an operator's command for an outbox. It quotes no value, and is empty for any other command. */
     public static Optional<String> audited(Bytes command, ShardId shard) {
-        if (!command.startsWith(CORRECTION)) {
+        if (command.startsWith(OUTBOX)) {
+            return Optional.of("settling set-aside events or resetting an outbox in shard " + shard);
+        } else if (!command.startsWith(CORRECTION)) {
             return Optional.empty();
         }
         int name = Math.min(CORRECTION.length() + 1, command.length());

@@ -35,6 +35,7 @@ public record Advice(List<String> servers, List<String> credentials, boolean has
             Map.entry("{lost}", "the names of the lost nodes, separated by commas"),
             Map.entry("{omitted}", "the value that 'quorate status' prints"),
             Map.entry("{outdated}", "the HOST:PORT of a node in the outdated side's cluster"),
+            Map.entry("{outbox}", "the name of the outbox"),
             Map.entry("{place}", "a new directory or s3:// location"),
             Map.entry("{primary}", "the HOST:PORT of a node in the primary's cluster"),
             Map.entry("{shard}", "the name of the shard"),

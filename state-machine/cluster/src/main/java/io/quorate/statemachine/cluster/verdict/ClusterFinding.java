@@ -113,6 +113,8 @@ public record ClusterFinding(
         INDEX_UNREADY(Severity.WARNING),
         MESSAGES_PENDING(Severity.WARNING),
         MESSAGES_REFUSED(Severity.WARNING),
+        EVENTS_SET_ASIDE(Severity.WARNING),
+        OUTBOX_FILLING(Severity.WARNING),
         ROW_INCOMPATIBLE(Severity.WARNING),
         HANDLER_FAILING(Severity.WARNING),
         SHARD_CREATING(Severity.WARNING),

@@ -337,6 +337,25 @@ final class DefaultActions {
                                 "They are delivered once the cause is removed. Those of a loop end as refused messages."),
                         inspect(
                                 "If only some shards of the route have moved to another cluster, switch over the others too."));
+            case EVENTS_SET_ASIDE ->
+                List.of(inspect(
+                        "List them with their reasons. Then add --resend once the cause is removed, or --discard.",
+                        "tables",
+                        "outbox",
+                        shard,
+                        "{outbox}"));
+            case OUTBOX_FILLING ->
+                List.of(
+                        inspect("Start a consumer for the outbox or, if one runs, read its log or start more."),
+                        inspect(
+                                "Set-aside events count too. Send them again or discard them.",
+                                "tables",
+                                "outbox",
+                                shard,
+                                "{outbox}"),
+                        inspect("If the outbox needs more room, upgrade to a version with a larger limitOutbox."),
+                        inspect(
+                                "If it captures a table, 'quorate tables outbox --reset' empties it, and its consumer then copies the table again."));
             case MESSAGES_REFUSED ->
                 List.of(inspect(
                         "List them, and then send them again or discard them. Their senders are refused while 100,000 or 64 MiB of one kind are kept.",

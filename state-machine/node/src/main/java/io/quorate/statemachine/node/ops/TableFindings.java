@@ -17,6 +17,9 @@ final class TableFindings {
 
     private static final long BACKLOG_SECONDS = 10;
 
+    /** It leaves nine times as long again until commands are refused. The existing rows of a captured table stay below it. */
+    private static final int FILLING_PERCENT = 10;
+
     private TableFindings() {}
 
     static List<ClusterFinding> of(LocalNode node) {
@@ -46,6 +49,7 @@ final class TableFindings {
                         shard.value(),
                         "in " + shard + ", " + StoredText.of(shard, problem))));
         for (Backlog backlog : report.backlogs()) {
+            findings.addAll(warnings(shard, backlog));
             long seconds = backlog.ageSeconds(nowMillis).orElse(0L);
             if (backlog.events() >= BACKLOG_EVENTS || seconds >= BACKLOG_SECONDS) {
                 findings.add(new ClusterFinding(
@@ -58,5 +62,29 @@ final class TableFindings {
             }
         }
         return findings;
+    }
+
+    /** They quote no reason, because that is a consumer's text and may hold stored values. */
+    private static List<ClusterFinding> warnings(ShardId shard, Backlog backlog) {
+        String outbox = "outbox " + backlog.outbox() + " of " + shard;
+        List<ClusterFinding> findings = new ArrayList<>();
+        if (backlog.setAside() > 0) {
+            String events = backlog.setAside() == 1 ? "1 event" : backlog.setAside() + " events";
+            findings.add(new ClusterFinding(
+                    Code.EVENTS_SET_ASIDE,
+                    "",
+                    shard.value(),
+                    outbox + " has set aside " + events + " that its consumers could not handle"));
+        }
+        if (backlog.fullPercent() >= FILLING_PERCENT) {
+            String state = backlog.fullPercent() >= 100
+                    ? " is full, so the commands that emit to it are refused, and such timers and messages wait"
+                    : " has used " + backlog.fullPercent()
+                            + "% of its limit, at which the commands that emit to it are refused";
+            findings.add(new ClusterFinding(Code.OUTBOX_FILLING, "", shard.value(), outbox + state));
+        }
+        return findings.stream()
+                .map(finding -> finding.with("{outbox}", backlog.outbox()))
+                .toList();
     }
 }
