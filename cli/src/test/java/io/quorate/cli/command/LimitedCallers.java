@@ -27,6 +27,7 @@ import io.quorate.tables.Watch;
 import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.Correction;
 import io.quorate.tables.wire.Messages;
+import io.quorate.tables.wire.OutboxRequests;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.RowQuery;
 import io.quorate.tables.wire.ShapedQuery;
@@ -48,6 +49,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -104,9 +106,22 @@ public final class LimitedCallers implements AutoCloseable {
         assertThat(command("tables call market Count").out()).contains("\"" + customers + "\"");
         assertThat(send("web", "GET", "shards/market/openapi.json", "")).startsWith("200");
 
-        assertThat(send("worker", "POST", "shards/market/outboxes/payments/receive", ""))
-                .contains(customer, "receipt");
-        assertThat(send("worker", "POST", "shards/market/outboxes/payments/acknowledge", "{\"receipts\":[]}"))
+        String payments = "shards/market/outboxes/payments/";
+        String batch = send("worker", "POST", payments + "receive", "");
+        assertThat(batch).contains(customer, "receipt");
+        String receipts = Pattern.compile("\"receipt\":(\"[^\"]+\")")
+                .matcher(batch)
+                .results()
+                .map(found -> found.group(1))
+                .collect(Collectors.joining(",", "{\"receipts\":[", "]}"));
+        for (String action : List.of("extend", "release", "fail")) {
+            assertThat(send("worker", "POST", payments + action, receipts)).startsWith("204");
+            assertThat(send("web", "POST", payments + action, receipts)).startsWith("403");
+            assertThat(send("worker", "POST", "shards/market/outboxes/shipments/" + action, receipts))
+                    .startsWith("403");
+        }
+        assertThat(send("worker", "POST", payments + "resend-rows", "")).contains("does not capture");
+        assertThat(send("worker", "POST", payments + "acknowledge", "{\"receipts\":[]}"))
                 .startsWith("20");
         assertThat(payer.deliver(Bazaar.PAYMENTS, event -> payer.call(new Settle(event.key()))))
                 .isEqualTo(3);
@@ -120,6 +135,7 @@ public final class LimitedCallers implements AutoCloseable {
         ShardId shard = route.shardOf(Bytes.utf8("ann")).orElseThrow();
         tryWithTableClients();
         tryRawBytes(webClient.shard(shard));
+        tryToSettleAsAConsumer(payerClient.shard(shard));
         tryOtherShards();
         tryEveryHttpRoute(shard);
         tryCommands(shard);
@@ -136,6 +152,21 @@ public final class LimitedCallers implements AutoCloseable {
             assertThatThrownBy(() -> customers.next(TIMEOUT)).hasMessageContaining("for the query Customers");
         }
         assertThatThrownBy(() -> payer.call(new Cart("ann"))).hasMessageContaining("for the query Cart");
+    }
+
+    private void tryToSettleAsAConsumer(ShardClient shard) {
+        for (OutboxRequests.Request command : List.of(
+                new OutboxRequests.Resolve("payments", List.of(), false), new OutboxRequests.Reset("payments"))) {
+            assertThat(shard.append(command.encode()).join())
+                    .isInstanceOfSatisfying(
+                            Rejected.class,
+                            rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.PERMISSION_DENIED));
+        }
+        assertThatThrownBy(() ->
+                        shard.queryAndWait(new OutboxRequests.ReadSetAside("payments", Optional.empty()).encode()))
+                .isInstanceOfSatisfying(
+                        ReadUnavailableException.class,
+                        denied -> assertThat(denied.reason()).isEqualTo(RejectReason.PERMISSION_DENIED));
     }
 
     private void tryRawBytes(ShardClient shard) {

@@ -223,11 +223,7 @@ class HttpApiTest {
         api.post("shards/bank/commands/Deposit?concern=all", "{'owner':'ann','cents':5}")
                 .expect(200, "\"missing\":[]");
         api.post("shards/bank/queries/Total", "{}").expect(200, "\"5\"");
-        String receipt = api.post("shards/bank/outboxes/deposits/receive", "")
-                .expect(200)
-                .at("/events/0/receipt");
-        api.post("shards/bank/outboxes/deposits/acknowledge", "{'receipts':['" + receipt + "']}")
-                .expect(204);
+        new OutboxRouteChecks(api).run();
         for (String method : List.of("GET", "POST")) {
             try (ApiCaller.Events total =
                     api.events(method, "shards/bank/watches/Total", method.equals("GET") ? "" : "{}")) {

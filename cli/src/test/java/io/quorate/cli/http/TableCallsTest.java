@@ -240,12 +240,16 @@ class TableCallsTest {
         api.post(deposits + "receive?waitMillis=5001", "").expect(400, "from 0 to 5000");
         api.post(shard + "outboxes/deposit/receive", "").expect(404, "no outbox");
         api.post(shard + "outboxes/Deposits/receive", "").expect(404, "lower-case");
-        api.post(deposits + "receive", "").expect(200, batch.text());
+        api.post(deposits + "receive?waitMillis=0", "").expect(200, "[]");
+        api.post(deposits + "release", receipts(batch)).expect(204);
+        api.post(deposits + "receive", "").expect(200, batch.at("/events/0/id")).expect(200, "\"attempt\":1");
         api.post(deposits + "acknowledge", receipts(batch)).expect(204);
         api.post(deposits + "acknowledge", receipts(batch)).expect(204);
         api.post(deposits + "receive?waitMillis=0", "").expect(200, "[]");
         assertThat(api.get(shard + "openapi.json").text())
-                .contains("/mail/outboxes/deposits/acknowledge", "DepositsEvent", "DepositsBatch");
+                .contains("/mail/outboxes/deposits/acknowledge", "DepositsEvent", "DepositsBatch")
+                .contains("deposits/fail", "deposits/release", "deposits/extend", "maxAttempts")
+                .doesNotContain("resend-rows");
     }
 
     @Test
@@ -253,8 +257,8 @@ class TableCallsTest {
     void theManualsConsumerPrintsAndDeletesTheEvents() throws Exception {
         String shard = create("manual");
         api.post(shard + "commands/Deposit", "{'owner':'ann','cents':500}").expect(200);
-        ManualPage page = ManualPage.of("docs/http-api.md");
-        String script = page.blocks("## Consume an outbox", "console")
+        ManualPage page = ManualPage.of("docs/outboxes.md");
+        String script = page.blocks("## Consume over HTTP", "console")
                 .get(0)
                 .lines()
                 .filter(line -> line.startsWith("$ "))
@@ -269,7 +273,7 @@ class TableCallsTest {
 
         assertThat(process.waitFor()).as(printed).isZero();
         assertThat(printed).contains("cents");
-        assertThat(page.section("## Consume an outbox")).contains(printed);
+        assertThat(page.section("## Consume over HTTP")).contains(printed);
         api.post(shard + "outboxes/deposits/receive?waitMillis=0", "").expect(200, "[]");
     }
 

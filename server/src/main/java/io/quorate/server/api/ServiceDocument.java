@@ -82,11 +82,7 @@ final class ServiceDocument {
             }
         }
         Components shared = API.getComponents();
-        new OutboxPaths(
-                        "/api/v1/shards/" + name,
-                        schemas,
-                        shared.getParameters().get("outboxWait"))
-                .addTo(paths, service.outboxes());
+        new OutboxPaths("/api/v1/shards/" + name, schemas, shared.getParameters()).addTo(paths, service);
         Components components = new Components()
                 .securitySchemes(shared.getSecuritySchemes())
                 .responses(shared.getResponses())

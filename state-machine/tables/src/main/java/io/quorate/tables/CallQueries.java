@@ -11,6 +11,7 @@ import io.quorate.tables.wire.CallQuery.Answers;
 import io.quorate.tables.wire.CallQuery.Kind;
 import io.quorate.tables.wire.CallQuery.Operation;
 import io.quorate.tables.wire.CallQuery.Preparation;
+import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.EncodedCall;
 import io.quorate.tables.wire.OmittedFields;
 import io.quorate.tables.wire.Reserved;
@@ -53,7 +54,15 @@ final class CallQueries {
                         operations(layout),
                         layout.catalog().tables(),
                         layout.catalog().outboxes(),
-                        eventLabels(layout)));
+                        eventLabels(layout),
+                        layout.catalog().outboxes().stream()
+                                .map(Catalog.OutboxInfo::name)
+                                .filter(name -> layout.outboxes()
+                                        .find(name)
+                                        .orElseThrow()
+                                        .source()
+                                        .isPresent())
+                                .toList()));
         };
     }
 

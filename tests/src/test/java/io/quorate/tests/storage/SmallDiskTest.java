@@ -145,6 +145,19 @@ class SmallDiskTest {
     }
 
     @Test
+    void anOutboxIsDrainedWhileTheDiskIsFull() throws IOException {
+        nodes.run("shards create notes --application notes");
+        TableClient notes = TableClient.of(SCHEMA, client.shard(new ShardId("notes")));
+        notes.call(new Churn("note", noise(random)));
+        Files.write(nodes.data(1).resolve("foreign"), new byte[(int) (DISK_BYTES - disk.usedBytes() - (24 << 20))]);
+        await().atMost(LocalCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(nodes.attempt("status").out()).contains("disk_full"));
+
+        assertThat(notes.deliver(COPIES, event -> {})).isEqualTo(1);
+        assertThat(nodes.run("tables list notes")).contains("copies: 0 pending events");
+    }
+
+    @Test
     void aFullDiskRecoversByTheStepsThatStatusNames() throws IOException {
         nodes.run("shards create keys");
         nodes.run("slots create keys away");

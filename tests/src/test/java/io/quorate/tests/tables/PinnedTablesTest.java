@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.tables.Request;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.wire.EventKey;
+import io.quorate.tables.wire.OutboxRequests;
+import io.quorate.tables.wire.OutboxRequests.Verdict;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tests.kit.ShardDriver;
 import io.quorate.tests.tables.Library.Book;
@@ -122,6 +125,48 @@ class PinnedTablesTest {
                     plain ? String.valueOf((char) each) : "\\" + HexFormat.of().toHexDigits(each));
         }
         return text.toString();
+    }
+
+    @Test
+    void leasesCountsAndSetAsideEventsKeepTheirBytesAtLevel14() throws IOException {
+        try (ShardDriver shard = ShardDriver.of(Library::new, 2)) {
+            send(shard, new Library.Announce("a", List.of("one", "two")));
+            Bytes read = new OutboxRequests.ReadReady("notices", Optional.empty(), 2, 3).encode();
+            List<EventKey> events = OutboxRequests.Ready.CODEC.decode(shard.query(read)).events().stream()
+                    .map(OutboxRequests.ReadyEvent::key)
+                    .toList();
+            List<EventKey> first = events.subList(0, 1);
+            ask(shard, read);
+            for (Verdict verdict : List.of(Verdict.FAILED, Verdict.RELEASED, Verdict.HOPELESS)) {
+                shard.advanceTime(Duration.ofMinutes(1));
+                Bytes claim = new OutboxRequests.Claim("notices", 1000, 3, events).encode();
+                Bytes answer = shard.apply(claim).value();
+                add("applied", claim, answer);
+                long lease = OutboxRequests.Claimed.CODEC.decode(answer).lease();
+                send(shard, new OutboxRequests.Extend("notices", lease, 2000, events).encode());
+                dumpOutbox(shard);
+                send(shard, new OutboxRequests.Settle("notices", lease, verdict, first, "no luck").encode());
+                dumpOutbox(shard);
+            }
+            ask(shard, new OutboxRequests.ReadSetAside("notices", Optional.empty()).encode());
+            send(shard, new OutboxRequests.Resolve("notices", first, true).encode());
+            send(shard, new OutboxRequests.Settle("notices", 0, Verdict.DONE, events, "").encode());
+            send(shard, new OutboxRequests.Advance("notices").encode());
+            send(shard, new OutboxRequests.ResendRows("notices").encode());
+            send(shard, new OutboxRequests.Reset("notices").encode());
+            dumpOutbox(shard);
+        }
+        try (InputStream fixture = getClass().getResourceAsStream("pinned-outbox.txt")) {
+            assertThat(transcript.toString()).isEqualTo(new String(fixture.readAllBytes(), StandardCharsets.UTF_8));
+        }
+    }
+
+    private void dumpOutbox(ShardDriver shard) {
+        shard.state().forEach((key, value) -> {
+            if (escaped(key).contains("notices")) {
+                add("stored", key, value);
+            }
+        });
     }
 
     @Test

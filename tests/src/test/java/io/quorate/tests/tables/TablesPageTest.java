@@ -45,6 +45,7 @@ class TablesPageTest {
 
     enum Page {
         TABLES("tables.md", "orders", "Orders"),
+        OUTBOXES("outboxes.md", "orders", "Orders"),
         MESSAGES("messages.md", "bank", "Bank");
 
         private final Path text;

@@ -103,14 +103,19 @@ public record CallQuery(Question question) {
     /** @param code that of a constructor's refusal */
     public record Invalid(String reason, Optional<String> code) implements Preparation {}
 
-    /** The requests that clients may send at the shard's version, by name. */
+    /**
+     * The requests that clients may send at the shard's version, by name.
+     *
+     * @param captures the outboxes that get the changes of a table
+     */
     public record Service(
             String name,
             int version,
             List<Operation> operations,
             List<Catalog.TableInfo> tables,
             List<Catalog.OutboxInfo> outboxes,
-            Map<String, List<Label>> eventLabels) {}
+            Map<String, List<Label>> eventLabels,
+            List<String> captures) {}
 
     /** One request. */
     public record Operation(
