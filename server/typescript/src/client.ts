@@ -1,8 +1,10 @@
 import { type Call, type Cluster, send } from "./call.ts";
+import type { Leased } from "./lease.ts";
 import { Nodes } from "./nodes.ts";
-import type { CommandName, OutboxEvent, OutboxName, QueryName, RequestOf, ResultOf } from "./service.ts";
+import type { CaptureName, CommandName, OutboxEvent, OutboxName, QueryName, RequestOf, ResultOf } from "./service.ts";
 import { type TokenSource, Tokens } from "./tokens.ts";
 import { type Update, watch } from "./watch.ts";
+import { type Handler, LEASE_MILLIS, WAIT_MILLIS, Worker, type WorkOptions } from "./worker.ts";
 
 export interface ClientOptions {
   /** The HTTP addresses of nodes or load balancers, such as `https://n1.example.com:7101`. */
@@ -35,7 +37,25 @@ export interface QueryOptions extends CallOptions {
   after?: string | undefined;
 }
 
-export interface ReceiveOptions extends CallOptions {
+export interface LeaseOptions extends CallOptions {
+  /** How long no other consumer gets the keys of the events: from 1,000 to 3,600,000. The default is 30,000. */
+  leaseMillis?: number | undefined;
+}
+
+export interface FailOptions extends CallOptions {
+  /** For the operator, who sees it if the event is set aside. */
+  reason?: string | undefined;
+  /** True if no further attempt can succeed. */
+  setAside?: boolean | undefined;
+}
+
+type Receipts = readonly { receipt: string }[];
+
+export interface ReceiveOptions extends LeaseOptions {
+  /** The default and the limit are 256. */
+  maxEvents?: number | undefined;
+  /** An event is set aside when it has failed this often. The default is 100. */
+  maxAttempts?: number | undefined;
   /** How long to wait for an event, in addition to the timeouts. The default and the limit are 5,000. */
   waitMillis?: number | undefined;
 }
@@ -72,10 +92,32 @@ export interface Client<Paths> {
     options?: { signal?: AbortSignal | undefined },
   ): AsyncGenerator<Update<ResultOf<Paths, Name>>, void, undefined>;
 
-  /** Returns pending events, or none after the wait. An event comes again until it is acknowledged. */
+  /**
+   * Passes each event to the handler, and acknowledges it when the handler has returned. Workers share the keys of an
+   * outbox. It outlasts outages, ends when the signal aborts, and throws an error that no further attempt can cure.
+   */
+  work<Name extends OutboxName<Paths>>(
+    outbox: Name,
+    handler: Handler<OutboxEvent<Paths, Name>>,
+    options?: WorkOptions,
+  ): Promise<void>;
+
+  /** Leases pending events, or returns none after the wait. They come again after the lease, unless they are acknowledged. */
   receive<Name extends OutboxName<Paths>>(outbox: Name, options?: ReceiveOptions): Promise<OutboxEvent<Paths, Name>[]>;
 
-  acknowledge(outbox: OutboxName<Paths>, events: readonly { receipt: string }[], options?: CallOptions): Promise<void>;
+  acknowledge(outbox: OutboxName<Paths>, events: Receipts, options?: CallOptions): Promise<void>;
+
+  /** Ends the lease of the events' keys. The first event of each key comes again after a pause, or is set aside. */
+  fail(outbox: OutboxName<Paths>, events: Receipts, options?: FailOptions): Promise<void>;
+
+  /** Ends the lease of the events' keys, and counts no attempt. */
+  release(outbox: OutboxName<Paths>, events: Receipts, options?: CallOptions): Promise<void>;
+
+  /** Renews the lease of unsettled events from now on. It throws the code `LEASE_LOST` if another consumer may have any. */
+  extend(outbox: OutboxName<Paths>, events: Receipts, options?: LeaseOptions): Promise<void>;
+
+  /** Has all rows of a captured table sent again. */
+  resendRows(outbox: CaptureName<Paths>, options?: CallOptions): Promise<void>;
 }
 
 type Parameters = Record<string, string | number | undefined>;
@@ -112,8 +154,48 @@ export function connect<Paths>(options: ClientOptions): Client<Paths> {
     return (await send(cluster, { ...command, changes: true, idempotencyKey })) as { result?: unknown };
   }
 
+  async function receive(outbox: string, own: ReceiveOptions = {}) {
+    const { waitMillis = 5000, leaseMillis, maxEvents, maxAttempts } = own;
+    const parameters = { waitMillis, leaseMillis, maxEvents, maxAttempts };
+    const request = call(outboxPath(outbox, "receive"), parameters, undefined, own, waitMillis);
+    return ((await send(cluster, request)) as { events: Leased[] }).events;
+  }
+
+  async function settle(outbox: string, action: string, events: Receipts, own: CallOptions = {}, fields = {}) {
+    const body = { receipts: events.map((event) => event.receipt), ...fields };
+    const request = call(outboxPath(outbox, action), {}, body, own);
+    if (events.length > 0) await send(cluster, { ...request, changes: true });
+  }
+
+  /** It counts as no change, so that `LEASE_LOST` is thrown as it is after an attempt without an answer. */
+  async function extend(outbox: string, events: Receipts, own: LeaseOptions = {}) {
+    const body = { receipts: events.map((event) => event.receipt) };
+    const request = call(outboxPath(outbox, "extend"), { leaseMillis: own.leaseMillis }, body, own);
+    if (events.length > 0) await send(cluster, request);
+  }
+
+  async function work(outbox: string, handler: Handler<Leased>, own: WorkOptions = {}) {
+    const { leaseMillis = LEASE_MILLIS, maxAttempts } = own;
+    const worker = new Worker<Leased>(
+      {
+        receive: (maxEvents, signal) =>
+          receive(outbox, { waitMillis: WAIT_MILLIS, leaseMillis, maxEvents, maxAttempts, signal }),
+        acknowledge: (events) => settle(outbox, "acknowledge", events),
+        fail: (events, reason) => settle(outbox, "fail", events, {}, { reason }),
+        release: (events) => settle(outbox, "release", events),
+        extend: (events) => extend(outbox, events, { leaseMillis, timeoutMillis: leaseMillis / 3 }),
+      },
+      handler,
+      own,
+    );
+    await worker.run();
+  }
+
   const client = {
     commandResponse,
+    receive,
+    extend,
+    work,
 
     async command(name: string, request: unknown, own?: CommandOptions) {
       return (await commandResponse(name, request, own)).result;
@@ -130,20 +212,24 @@ export function connect<Paths>(options: ClientOptions): Client<Paths> {
       return watch(cluster, { path, body: JSON.stringify(request) }, own.signal);
     },
 
-    async receive(outbox: string, own: ReceiveOptions = {}) {
-      const { waitMillis = 5000 } = own;
-      const receive = call(`outboxes/${segment("outbox", outbox)}/receive`, { waitMillis }, undefined, own, waitMillis);
-      return ((await send(cluster, receive)) as { events: unknown }).events;
+    acknowledge: (outbox: string, events: Receipts, own?: CallOptions) => settle(outbox, "acknowledge", events, own),
+
+    release: (outbox: string, events: Receipts, own?: CallOptions) => settle(outbox, "release", events, own),
+
+    fail(outbox: string, events: Receipts, own: FailOptions = {}) {
+      return settle(outbox, "fail", events, own, { reason: own.reason?.toWellFormed(), setAside: own.setAside });
     },
 
-    async acknowledge(outbox: string, events: readonly { receipt: string }[], own: CallOptions = {}) {
-      const path = `outboxes/${segment("outbox", outbox)}/acknowledge`;
-      const receipts = events.map((event) => event.receipt);
-      if (receipts.length > 0) await send(cluster, { ...call(path, {}, { receipts }, own), changes: true });
+    async resendRows(outbox: string, own: CallOptions = {}) {
+      await send(cluster, { ...call(outboxPath(outbox, "resend-rows"), {}, undefined, own), changes: true });
     },
   } satisfies Record<keyof Client<Paths>, unknown>;
   // The types are the document's promise. The client does not check answers against them.
-  return client as Client<Paths>;
+  return client as unknown as Client<Paths>;
+}
+
+function outboxPath(outbox: string, action: string): string {
+  return `outboxes/${segment("outbox", outbox)}/${action}`;
 }
 
 /** The names in a document's paths are percent-encoded already. */

@@ -15,6 +15,8 @@ type Field<Body, Key extends string> = Key extends keyof Body ? Body[Key] : unde
 export type CommandName<Paths> = keyof Operations<Paths, "commands"> & string;
 export type QueryName<Paths> = keyof Operations<Paths, "queries"> & string;
 export type OutboxName<Paths> = keyof Outboxes<Paths> & string;
+/** The outboxes of captured tables. */
+export type CaptureName<Paths> = keyof Operations<Paths, "outboxes", "/resend-rows"> & string;
 
 /** The fields of a command or a query. */
 export type RequestOf<Paths, Name extends string> =

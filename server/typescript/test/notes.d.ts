@@ -208,6 +208,57 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/shards/notes/outboxes/added/fail": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Reports failed events of added */
+        post: operations["fail-added"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/shards/notes/outboxes/added/release": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Gives events of added back */
+        post: operations["release-added"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/shards/notes/outboxes/added/extend": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Extends the lease of events of added */
+        post: operations["extend-added"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
 }
 export type webhooks = Record<string, never>;
 export interface components {
@@ -238,6 +289,11 @@ export interface components {
             value: components["schemas"]["NotesRow"];
             /** @description Acknowledge it to delete the event. */
             receipt: string;
+            /**
+             * Format: int32
+             * @description 1 at first, and one more after each failure or expired lease.
+             */
+            attempt?: number;
         };
         ClearRequest: {
             topic: string;
@@ -302,6 +358,13 @@ export interface components {
             /** Format: int64 */
             number: string;
             text: string;
+        };
+        OutboxFailure: {
+            receipts: string[];
+            /** @description For the operator. The first 1,000 characters are kept. */
+            reason?: string;
+            /** @description True if no further attempt can succeed. */
+            setAside?: boolean;
         };
         OutboxReceipts: {
             receipts: string[];
@@ -661,6 +724,12 @@ export interface operations {
             query?: {
                 /** @description How long to wait if no event is pending. The batch is then empty. */
                 waitMillis?: number;
+                /** @description How long, from now on, no other consumer gets the keys of the events. */
+                leaseMillis?: number;
+                /** @description The most events to return. */
+                maxEvents?: number;
+                /** @description An event is set aside when it has failed this often. */
+                maxAttempts?: number;
             };
             header?: never;
             path?: never;
@@ -694,6 +763,78 @@ export interface operations {
         };
         responses: {
             /** @description The events are deleted. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    "fail-added": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["OutboxFailure"];
+            };
+        };
+        responses: {
+            /** @description The events come again after a pause, or are set aside. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    "release-added": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["OutboxReceipts"];
+            };
+        };
+        responses: {
+            /** @description The events are ready for any consumer. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    "extend-added": {
+        parameters: {
+            query?: {
+                /** @description How long, from now on, no other consumer gets the keys of the events. */
+                leaseMillis?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["OutboxReceipts"];
+            };
+        };
+        responses: {
+            /** @description The lease is extended. */
             204: {
                 headers: {
                     [name: string]: unknown;

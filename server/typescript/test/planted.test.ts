@@ -8,6 +8,13 @@ import { test } from "node:test";
 const ROOT = join(import.meta.dirname, "..");
 const BUGS = [
   {
+    bug: "a worker that continues after a lost lease",
+    file: "worker.ts",
+    right: "!lease.usable || began",
+    wrong: "began",
+    caughtBy: "once it is lost",
+  },
+  {
     bug: "a new key for each attempt",
     file: "call.ts",
     right: '"Idempotency-Key": call.idempotencyKey',
@@ -42,11 +49,15 @@ for (const { bug, file, right, wrong, caughtBy } of BUGS) {
     assert.ok(source.includes(right), `adapt the patch: ${file} no longer has ${right}`);
     writeFileSync(path, source.replace(right, wrong));
     const options = ["--test", "--test-isolation=none", `--test-name-pattern=${caughtBy}`];
-    const run = spawnSync(process.execPath, [...options, "test/calls.test.ts", "test/watch.test.ts"], {
-      cwd: copy.path,
-      encoding: "utf8",
-      timeout: 50_000,
-    });
+    const run = spawnSync(
+      process.execPath,
+      [...options, "test/calls.test.ts", "test/watch.test.ts", "test/worker.test.ts"],
+      {
+        cwd: copy.path,
+        encoding: "utf8",
+        timeout: 50_000,
+      },
+    );
     assert.match(run.stdout, /AssertionError/);
   });
 }

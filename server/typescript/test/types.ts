@@ -39,6 +39,9 @@ export async function use(notes: Client<paths>): Promise<void> {
   await notes.query("Count", { topic: "t" });
   // @ts-expect-error A long is a string.
   await notes.query("Find", { topic: "t", number: 1 });
+  await notes.work("added", (event, signal) => [event.value satisfies Note, signal.aborted]);
+  // @ts-expect-error This outbox captures no table.
+  await notes.resendRows("added");
   // @ts-expect-error There is no such outbox.
   await notes.receive("removed");
   // @ts-expect-error The result has another type.

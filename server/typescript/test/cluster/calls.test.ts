@@ -1,6 +1,7 @@
 // TypeScriptClientTest runs this against real nodes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setTimeout } from "node:timers/promises";
 import { connect } from "../../src/index.ts";
 import type { paths } from "../notes.d.ts";
 
@@ -60,6 +61,35 @@ test("an event comes until it is acknowledged", async () => {
     events = await notes.receive("added", { waitMillis: 0 });
   }
   assert.deepEqual(seen, [note]);
+});
+
+test("two workers share slow work beyond their lease, keep each key's order, and repeat a failed event", async () => {
+  const topics = ["w1", "w2", "w3", "w4"];
+  for (const text of ["0", "1", "2"]) await Promise.all(topics.map((topic) => notes.command("Add", { topic, text })));
+  const stop = new AbortController();
+  const handled: { worker: number; key: string; text: string }[] = [];
+  const errors: unknown[] = [];
+  const options = { signal: stop.signal, concurrency: 1, leaseMillis: 3000, onError: (e: unknown) => errors.push(e) };
+  const work = (worker: number) =>
+    notes.work(
+      "added",
+      async ({ key, value, attempt }) => {
+        if (key === "w2" && value.text === "1" && attempt === 1) throw "no luck";
+        await setTimeout(key === "w1" && value.text === "0" ? 4500 : 20);
+        if (topics.includes(key) && handled.push({ worker, key, text: value.text }) === 12) stop.abort();
+      },
+      options,
+    );
+  await Promise.all([work(0), work(1)]);
+  for (const topic of topics) {
+    assert.deepEqual(
+      handled.filter(({ key }) => key === topic).map(({ text }) => text),
+      ["0", "1", "2"],
+    );
+  }
+  assert.equal(new Set(handled.map(({ worker }) => worker)).size, 2);
+  assert.deepEqual(errors, ["no luck"]);
+  assert.deepEqual(await notes.receive("added", { waitMillis: 0 }), []);
 });
 
 test("a wrong token is renewed, or else rejected", async () => {
