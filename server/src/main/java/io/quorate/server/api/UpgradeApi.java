@@ -43,7 +43,7 @@ final class UpgradeApi {
         }
         Map<ShardId, Upgrade> upgrades = cluster.change(
                 call,
-                admin -> RouteShards.named(NodeModules.calls(admin), name).equals(List.of(name))
+                admin -> RouteShards.ifRoute(NodeModules.calls(admin), name).isEmpty()
                         ? Map.of(name, admin.typed().upgradeShard(name, version, request.dryRun()))
                         : admin.typed().upgradeRoute(name.value(), version, request.dryRun()));
         return ApiJson.ok(Map.of(

@@ -1,14 +1,18 @@
 package io.quorate.cli.command.cluster;
 
+import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Following;
 import io.quorate.cli.command.support.OnCluster;
+import io.quorate.cli.command.support.OnShards;
 import io.quorate.failover.operations.RepairOptions;
 import io.quorate.failover.operations.RepairReport;
 import io.quorate.failover.operations.kinds.RepairProcedure;
 import io.quorate.failover.procedure.LocalRun;
 import io.quorate.failover.procedure.Memo;
+import io.quorate.statemachine.cluster.admin.RouteShards;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
@@ -38,7 +42,10 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"  quorate repair", "  quorate repair orders --node n2", "  quorate repair --scrub --dry-run"})
 public final class RepairCommand extends OnCluster implements Callable<Integer> {
-    @Parameters(paramLabel = "SHARD", arity = "0..1", description = "Its name. Default: all shards, and wiped nodes.")
+    @Parameters(
+            paramLabel = "SHARD",
+            arity = "0..1",
+            description = OnShards.NAME + " Default: all shards, and wiped nodes.")
     private ShardId shard;
 
     @Option(names = "--node", paramLabel = "NODE", description = "Repair only this node. Default: all nodes")
@@ -63,11 +70,27 @@ public final class RepairCommand extends OnCluster implements Callable<Integer> 
     @Override
     public Integer call() {
         following.checkDryRun(dryRun);
-        return withAdmin(this::repair).map(this::print).orElse(ExitCode.OK.status());
+        List<RepairReport> reports = withAdmin(admin -> chosen(admin).stream()
+                .flatMap(each -> repair(admin, each).stream())
+                .toList());
+        return reports.isEmpty() ? ExitCode.OK.status() : print(reports);
     }
 
-    private Optional<RepairReport> repair(ClusterAdmin admin) {
-        RepairOptions options = new RepairOptions(Optional.ofNullable(shard), Optional.ofNullable(node), scrub);
+    /** Returns the shard of each repair; an empty one stands for all. */
+    private List<Optional<ShardId>> chosen(ClusterAdmin admin) {
+        if (shard == null) {
+            return List.of(Optional.empty());
+        }
+        List<ShardId> shards = RouteShards.named(NodeModules.calls(admin), shard);
+        if (shards.size() > 1 && following.detaches()) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--detach starts one repair: " + RouteShards.notAShard(shard, shards));
+        }
+        return shards.stream().map(Optional::of).toList();
+    }
+
+    private Optional<RepairReport> repair(ClusterAdmin admin, Optional<ShardId> chosen) {
+        RepairOptions options = new RepairOptions(chosen, Optional.ofNullable(node), scrub);
         Supplier<RepairReport> here = () -> LocalRun.run(
                 new RepairProcedure(admin, options, dryRun, Memo.inMemory(), output()::progress), output()::progress);
         if (dryRun) {
@@ -89,16 +112,20 @@ public final class RepairCommand extends OnCluster implements Callable<Integer> 
         }
     }
 
-    private int print(RepairReport report) {
+    private int print(List<RepairReport> reports) {
+        List<String> problems =
+                reports.stream().flatMap(it -> it.problems().stream()).toList();
+        boolean complete = reports.stream().allMatch(RepairReport::complete);
         List<Repair> repairs = new ArrayList<>();
-        List<String> lines = new ArrayList<>(report.problems());
-        for (RepairReport.Repair it : report.repairs()) {
+        List<String> lines = new ArrayList<>(problems);
+        for (RepairReport.Repair it :
+                reports.stream().flatMap(report -> report.repairs().stream()).toList()) {
             repairs.add(new Repair(it.kind(), it.node(), it.shard(), it.reason(), it.repaired(), it.detail()));
             lines.add(it.subject() + ": " + (dryRun || it.repaired() ? "" : "not repaired: ") + it.detail());
         }
         printResult(
-                new Json(dryRun, report.complete(), repairs, report.problems()),
+                new Json(dryRun, complete, repairs, problems),
                 lines.isEmpty() ? "nothing needs a repair" : String.join(System.lineSeparator(), lines));
-        return (report.complete() ? ExitCode.OK : ExitCode.PARTLY).status();
+        return (complete ? ExitCode.OK : ExitCode.PARTLY).status();
     }
 }

@@ -1,7 +1,10 @@
 package io.quorate.cli.command.cluster;
 
+import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Confirmation;
-import io.quorate.cli.command.support.OnCluster;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.OnShards;
+import io.quorate.statemachine.cluster.admin.RouteShards;
 import io.quorate.statemachine.cluster.metadata.Reconciled;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -10,7 +13,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Lets replicas go on that have halted at other outcomes than the acknowledged ones. */
 @Command(
@@ -24,10 +26,7 @@ import picocli.CommandLine.Parameters;
             "Refused if no member has the acknowledged state. Restart one with the build that answered, or pass --accept."
         },
         footer = {"  quorate shards reconcile orders", "  quorate shards reconcile orders --accept --yes"})
-final class ShardsReconcileCommand extends OnCluster implements Runnable {
-    @Parameters(paramLabel = "SHARD", description = "Its name.")
-    private ShardId shard;
-
+final class ShardsReconcileCommand extends OnShards {
     @Option(
             names = "--accept",
             description =
@@ -38,7 +37,18 @@ final class ShardsReconcileCommand extends OnCluster implements Runnable {
     private boolean confirmed;
 
     @Override
+    protected List<ShardId> beforeRoute(List<ShardId> shards) {
+        if (accept) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "--accept may lose writes, so it takes one shard: " + RouteShards.notAShard(shard(), shards));
+        }
+        return shards;
+    }
+
+    @Override
     public void run() {
+        ShardId shard = shard();
         if (accept) {
             Confirmation.of(output())
                     .require(

@@ -1,8 +1,11 @@
 package io.quorate.cli.command.cluster;
 
+import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Confirmation;
-import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.OnShards;
 import io.quorate.failover.operations.handover.ShardTrim;
+import io.quorate.statemachine.cluster.admin.RouteShards;
 import io.quorate.topology.ShardId;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +22,25 @@ import picocli.CommandLine.Option;
             "An application other than kv must implement trim."
         },
         footer = "  quorate shards trim users-2 --yes")
-final class ShardsTrimCommand extends OnOneShard implements Runnable {
+final class ShardsTrimCommand extends OnShards {
     @Option(names = "--accept-all", description = "Let it take every key again instead, and delete nothing.")
     private boolean acceptAll;
 
     @Option(names = "--yes", description = "Do not ask first.")
     private boolean confirmed;
+
+    @Override
+    protected List<ShardId> beforeRoute(List<ShardId> shards) {
+        if (acceptAll) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--accept-all takes one shard: " + RouteShards.notAShard(shard(), shards));
+        }
+        Confirmation.of(output())
+                .require(
+                        confirmed, "each of the shards " + shards + " deletes the keys that its routes send elsewhere");
+        confirmed = true;
+        return shards;
+    }
 
     @Override
     public void run() {

@@ -6,7 +6,7 @@ import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.OnShards;
 import io.quorate.cli.command.support.Output;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
@@ -86,13 +86,14 @@ public final class ArchiveCommand extends CommandGroup {
                 "It then waits until the archive can be restored. If that takes longer than --timeout, it warns, and the copy goes on."
             },
             footer = "  quorate archive start orders /mnt/archive/orders --flush 10s --keep 720h")
-    static final class Start extends OnOneShard implements Runnable {
+    static final class Start extends OnShards {
         @Parameters(
                 index = "1",
                 paramLabel = "PLACE",
                 converter = Converters.Place.class,
-                description = "A directory without spaces, or s3://bucket/prefix.")
-        private String place;
+                description =
+                        "A directory without spaces, or s3://bucket/prefix. Each shard of a route gets PLACE/SHARD.")
+        private String given;
 
         @Option(
                 names = "--flush",
@@ -143,10 +144,17 @@ public final class ArchiveCommand extends CommandGroup {
                         "Start even if the shard's leader cannot write to the place now, and do not wait for the first copy.")
         private boolean unchecked;
 
+        /** Each shard of a route may have a running archive with its own value. */
+        private Duration chosenKeep;
+
+        private String place() {
+            return isInRoute() ? given + (given.endsWith("/") ? "" : "/") + shard() : given;
+        }
+
         private ArchiveTarget target(Duration kept) {
             try {
                 return new ArchiveTarget(
-                        ArchiveOptions.forNodes(place), compression, flush, state, kept, maxBacklogBytes);
+                        ArchiveOptions.forNodes(place()), compression, flush, state, kept, maxBacklogBytes);
             } catch (IllegalArgumentException e) {
                 throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
             }
@@ -154,6 +162,7 @@ public final class ArchiveCommand extends CommandGroup {
 
         @Override
         public void run() {
+            String place = place();
             String where =
                     target(keep == null ? DefaultKeep.OF_NEW_ARCHIVE : keep).place();
             FormerS3Place.of(place).ifPresent(former -> output().note(former.describe()));
@@ -161,8 +170,8 @@ public final class ArchiveCommand extends CommandGroup {
                 if (!unchecked) {
                     admin.checkArchive(shard(), where).forEach(output()::note);
                 }
-                keep = keep == null ? DefaultKeep.of(NodeModules.calls(admin), shard(), where) : keep;
-                ArchiveTarget target = target(keep);
+                chosenKeep = keep == null ? DefaultKeep.of(NodeModules.calls(admin), shard(), where) : keep;
+                ArchiveTarget target = target(chosenKeep);
                 // A repeated start must name the target as the slot has it.
                 boolean marked = admin.typed().slots(shard()).stream()
                         .filter(slot -> slot.name().equals(SLOT) && ArchiveTarget.isOne(slot.target()))
@@ -185,7 +194,7 @@ public final class ArchiveCommand extends CommandGroup {
                 }
                 return started;
             });
-            String kept = KeepConverter.format(keep);
+            String kept = KeepConverter.format(chosenKeep);
             printResult(
                     Map.of("shard", shard(), "place", place, "lsn", answer.lsn(), "keep", kept),
                     "shard " + shard() + " is archived to " + place + ", with --keep " + kept);
@@ -197,14 +206,14 @@ public final class ArchiveCommand extends CommandGroup {
             name = "stop",
             description = "Stops archiving a shard, and keeps the archive.",
             footer = "  quorate archive stop orders --yes")
-    static final class Stop extends OnOneShard implements Runnable {
+    static final class Stop extends OnShards {
         @Option(names = "--yes", description = "Do not ask before stopping.")
         private boolean confirmed;
 
         @Override
         public void run() {
             Confirmation.of(output())
-                    .require(confirmed, "what shard " + shard() + " is told from now on is not archived");
+                    .require(confirmed || isInRoute(), "later writes to " + shard() + " are not archived");
             SlotCommand command = SlotCommand.of(Operation.DROP, SLOT);
             Logged answer = withAdmin(admin -> {
                 boolean reported = !LapseNotices.ofArchive(admin, shard()).isEmpty();

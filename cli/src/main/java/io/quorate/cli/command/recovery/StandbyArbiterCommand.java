@@ -7,7 +7,7 @@ import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnOneShard;
-import io.quorate.cli.command.support.Output;
+import io.quorate.cli.command.support.OnShards;
 import io.quorate.failover.ArbiterAdmin;
 import io.quorate.failover.ArbiterSettings;
 import io.quorate.failover.ArbiterStatus;
@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -91,9 +92,11 @@ final class StandbyArbiterCommand extends CommandGroup {
                 throw new CommandFailure(ExitCode.USAGE, e.getMessage());
             }
             return print(
-                    output(),
-                    shard(),
-                    Optional.of(withAdmin(admin -> ArbiterAdmin.of(admin).set(shard(), settings))));
+                            output()::print,
+                            shard(),
+                            Optional.of(
+                                    withAdmin(admin -> ArbiterAdmin.of(admin).set(shard(), settings))))
+                    .status();
         }
     }
 
@@ -105,11 +108,13 @@ final class StandbyArbiterCommand extends CommandGroup {
                 "Exits with 7 if there is a problem."
             },
             footer = "  quorate standby arbiter status orders --server b1:7001")
-    static final class ShowArbiter extends OnOneShard implements Callable<Integer> {
+    static final class ShowArbiter extends OnShards {
         @Override
-        public Integer call() {
-            return print(
-                    output(), shard(), withAdmin(admin -> ArbiterAdmin.of(admin).status(shard())));
+        protected void run() {
+            exitWith(print(
+                    this::printResult,
+                    shard(),
+                    withAdmin(admin -> ArbiterAdmin.of(admin).status(shard()))));
         }
     }
 
@@ -137,15 +142,16 @@ final class StandbyArbiterCommand extends CommandGroup {
                     .require(
                             confirmed,
                             "the primary of " + shard() + " is no longer fenced when its standby is promoted");
-            return print(output(), shard(), withAdmin(admin -> {
-                ArbiterAdmin arbiters = ArbiterAdmin.of(admin);
-                if (force) {
-                    arbiters.forceRemove(shard());
-                } else {
-                    arbiters.remove(shard());
-                }
-                return arbiters.status(shard());
-            }));
+            return print(output()::print, shard(), withAdmin(admin -> {
+                        ArbiterAdmin arbiters = ArbiterAdmin.of(admin);
+                        if (force) {
+                            arbiters.forceRemove(shard());
+                        } else {
+                            arbiters.remove(shard());
+                        }
+                        return arbiters.status(shard());
+                    }))
+                    .status();
         }
     }
 
@@ -154,11 +160,11 @@ final class StandbyArbiterCommand extends CommandGroup {
         return admin.typed().leader(shard).guarded() ? ArbiterAdmin.of(admin).status(shard) : Optional.empty();
     }
 
-    private static int print(Output out, ShardId shard, Optional<ArbiterStatus> status) {
+    private static ExitCode print(BiConsumer<Object, String> out, ShardId shard, Optional<ArbiterStatus> status) {
         ObjectNode answer = JsonNodeFactory.instance.objectNode().put("shard", shard.value());
         answer.set("arbiter", status.map(StandbyArbiterCommand::json).orElse(null));
-        out.print(answer, status.map(StandbyArbiterCommand::describe).orElse("shard " + shard + " has no arbiter"));
-        return (status.isEmpty() || status.get().problems().isEmpty() ? ExitCode.OK : ExitCode.PARTLY).status();
+        out.accept(answer, status.map(StandbyArbiterCommand::describe).orElse("shard " + shard + " has no arbiter"));
+        return status.isEmpty() || status.get().problems().isEmpty() ? ExitCode.OK : ExitCode.PARTLY;
     }
 
     static JsonNode json(ArbiterStatus status) {

@@ -4,10 +4,12 @@ import io.quorate.failover.procedure.OperationFailure;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.admin.RouteShards;
 import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
@@ -187,6 +189,9 @@ public final class ClusterOptions {
 
     /** Adds what the nodes report to the failure of a read or write, since a client learns only that there is no leader. */
     CommandFailure explained(CommandFailure failure) {
+        if (isUnknownShard(failure)) {
+            return asRoute(failure).orElse(failure);
+        }
         boolean unanswered = failure.code() == ExitCode.UNAVAILABLE || failure.code() == ExitCode.INDETERMINATE;
         if (!unanswered || used.isEmpty() || failure.getCause() instanceof AdminException) {
             return failure;
@@ -203,6 +208,42 @@ public final class ClusterOptions {
                         failure.code(),
                         failure.getMessage() + "; the nodes report: " + Failures.plain(String.join("; ", problems)),
                         failure);
+    }
+
+    private static boolean isUnknownShard(CommandFailure failure) {
+        return failure.getCause() instanceof AdminException cause && cause.kind() == AdminError.UNKNOWN_SHARD;
+    }
+
+    /**
+     * Returns the shards of a route, if a command has failed because it took the route's name for a shard's. One node may lack a shard that
+     * the cluster has, so this asks for the shard again.
+     */
+    public Optional<List<ShardId>> routeAfter(CommandFailure failure, ShardId name) {
+        return isUnknownShard(failure)
+                ? admin(_ -> {}, admin -> RouteShards.ifRoute(NodeModules.calls(admin), name))
+                : Optional.empty();
+    }
+
+    /** Explains the failure of a command that takes only a shard, and was given a route. */
+    private Optional<CommandFailure> asRoute(CommandFailure failure) {
+        if (spec.positionalParameters().isEmpty()
+                || !(spec.positionalParameters().getFirst().getValue() instanceof ShardId name)) {
+            return Optional.empty();
+        }
+        try {
+            return admin(_ -> {}, REACH, admin -> RouteShards.ifRoute(NodeModules.calls(admin), name))
+                    .map(shards -> new CommandFailure(
+                            failure.code(),
+                            "this command takes one shard: " + RouteShards.notAShard(name, shards) + " [UNKNOWN_SHARD]",
+                            failure));
+        } catch (CommandFailure undiagnosed) {
+            return Optional.empty(); // The first failure is the one to report.
+        }
+    }
+
+    /** Returns {@code --timeout}, or else another default than the usual one. */
+    public Duration timeoutOr(Duration usual) {
+        return timeout == null ? usual : timeout;
     }
 
     /** How long a command may take. */

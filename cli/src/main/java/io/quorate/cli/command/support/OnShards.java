@@ -1,11 +1,7 @@
 package io.quorate.cli.command.support;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.quorate.statemachine.cluster.admin.RouteShards;
 import io.quorate.statemachine.cluster.metadata.AdminJson;
-import io.quorate.statemachine.node.NodeModules;
-import io.quorate.statemachine.service.AdminError;
-import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +41,11 @@ public abstract class OnShards extends OnCluster implements Callable<Integer> {
         return current.orElse(name);
     }
 
+    /** Returns true while the command runs for one shard of a route. It has run for the route's name before, and so has asked its questions. */
+    protected boolean isInRoute() {
+        return current.isPresent();
+    }
+
     /** Sets the exit code of a {@link #run} that has a result. */
     protected void exitWith(ExitCode code) {
         exit = code;
@@ -61,7 +62,8 @@ public abstract class OnShards extends OnCluster implements Callable<Integer> {
             run();
             return exit.status();
         } catch (CommandFailure failure) {
-            List<ShardId> shards = beforeRoute(shardsOfRoute(failure).orElseThrow(() -> failure));
+            List<ShardId> shards =
+                    beforeRoute(cluster().routeAfter(failure, name).orElseThrow(() -> failure));
             List<ExitCode> codes = shards.stream().map(this::runFor).distinct().toList();
             if (output().json()) {
                 super.printResult(new Json(name, parts), "");
@@ -78,15 +80,6 @@ public abstract class OnShards extends OnCluster implements Callable<Integer> {
             return ExitCode.INDETERMINATE;
         }
         return codes.contains(ExitCode.OK) || codes.contains(ExitCode.PARTLY) ? ExitCode.PARTLY : ExitCode.FAILED;
-    }
-
-    private Optional<List<ShardId>> shardsOfRoute(CommandFailure failure) {
-        if (!(failure.getCause() instanceof AdminException cause) || cause.kind() != AdminError.UNKNOWN_SHARD) {
-            return Optional.empty();
-        }
-        // One node may lack a shard that the cluster has, and a route may have that shard's name.
-        List<ShardId> shards = withAdmin(admin -> RouteShards.named(NodeModules.calls(admin), name));
-        return shards.equals(List.of(name)) ? Optional.empty() : Optional.of(shards);
     }
 
     private ExitCode runFor(ShardId shard) {

@@ -8,8 +8,11 @@ import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Finds the shards that an operator means by a name. Blocking. */
 public final class RouteShards {
@@ -32,10 +35,29 @@ public final class RouteShards {
         }
     }
 
+    /** Resolves a name among given shards and routes, such as those of a backup, by the same rule. It returns empty unless the name means a route. */
+    public static Optional<List<ShardId>> ofRoute(ShardId name, Collection<ShardId> shards, Map<String, Route> routes) {
+        return shards.contains(name) ? Optional.empty() : shardsOf(routes, name.value());
+    }
+
+    /** As {@link #named}, but returns empty for a shard. */
+    public static Optional<List<ShardId>> ifRoute(ClusterCalls calls, ShardId name) {
+        return Optional.of(named(calls, name)).filter(shards -> !shards.equals(List.of(name)));
+    }
+
+    /** Words the error of an operation that takes no route. */
+    public static String notAShard(ShardId route, List<ShardId> shards) {
+        return route + " is a route, and not a shard; its shards are "
+                + shards.stream().map(ShardId::value).collect(Collectors.joining(", "));
+    }
+
     /** Returns the shards of a route in the order of their names, or empty if there is no such route. */
     public static Optional<List<ShardId>> ofRoute(ClusterCalls calls, String route) {
-        Route found = calls.onMetadata(ShardOps.ROUTES, EMPTY).routes().get(route);
-        return Optional.ofNullable(found)
+        return shardsOf(calls.onMetadata(ShardOps.ROUTES, EMPTY).routes(), route);
+    }
+
+    private static Optional<List<ShardId>> shardsOf(Map<String, Route> routes, String route) {
+        return Optional.ofNullable(routes.get(route))
                 .map(it -> it.shards().stream().distinct().sorted().toList());
     }
 }

@@ -111,11 +111,13 @@ public final class RouteOperations {
                             + " went to others by a route, and clients may still look for them"
                             + " here: choose another name");
         }
-        if (metadata.document(RouteJson.PREFIX + shard)
-                .value()
-                .flatMap(RouteJson::find)
-                .isPresent()) {
-            throw new AdminException("EXISTS", "there is a route '" + shard + "', and a shard needs a name of its own");
+        Optional<Route> route =
+                metadata.document(RouteJson.PREFIX + shard).value().flatMap(RouteJson::find);
+        if (route.isPresent()) {
+            throw new AdminException(
+                    "EXISTS",
+                    "there is a route '" + shard + "', and a shard needs a name of its own; the route's shards are "
+                            + route.get().shards());
         }
     }
 }
