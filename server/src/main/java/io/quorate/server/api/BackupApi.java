@@ -113,7 +113,8 @@ final class BackupApi {
                 throw new IllegalArgumentException("number must be at least 1, not " + number);
             }
             if (only != null && only.isEmpty()) {
-                throw new IllegalArgumentException("only must name a shard; leave it out to restore everything");
+                throw new IllegalArgumentException(
+                        "only must name a shard or a route; leave it out to restore everything");
             }
             return new RestoreOptions(
                     only == null ? List.of() : only.stream().map(ShardId::new).toList(),

@@ -369,7 +369,8 @@ public final class BackupCommand extends CommandGroup {
                 names = "--only",
                 paramLabel = "SHARD",
                 split = ",",
-                description = "Restore only these, without routes, zones and failover. Default: everything.")
+                description =
+                        "Restore only these shards, or these routes of the backup with their shards; no zones or failover. Default: everything.")
         private List<ShardId> shards = List.of();
 
         @Option(names = "--without-files", description = "Leave out the striped files; a later run can add them.")

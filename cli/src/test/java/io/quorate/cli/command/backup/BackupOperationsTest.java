@@ -326,7 +326,7 @@ class BackupOperationsTest {
                 place,
                 new RestoreOptions(List.of(new ShardId("orders")), true, true, false, Optional.of(copy)));
         Record arguments = new RestoreKind.Arguments(
-                place.toString(), 1, UUID.randomUUID(), List.of(copy), false, true, false, Optional.empty());
+                place.toString(), 1, UUID.randomUUID(), List.of(copy), false, true, false, Optional.empty(), List.of());
         NodeModules.calls(admin)
                 .onMetadata(
                         OperationOps.CLAIM, Submission.of(RestoreKind.NAME, arguments, false, Duration.ZERO, false));

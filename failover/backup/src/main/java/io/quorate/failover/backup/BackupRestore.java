@@ -133,6 +133,9 @@ final class BackupRestore implements RestoreSource<BackupResult> {
                 shards.add(shard);
             }
         }
+        if (!shards.isEmpty()) {
+            settings.checkChosenRoutes(scope.routes(), existing.keySet());
+        }
         checkRoom(shards, existing.keySet());
         List<Step> before = new ArrayList<>();
         before.add(() -> verify(shards, giveUp));
@@ -155,6 +158,7 @@ final class BackupRestore implements RestoreSource<BackupResult> {
             after.add(settings::restoreFailover);
             after.add(() -> calls.onMetadata(BackupOps.MARK, new Mark(ShardId.METADATA, id, group, Stage.FINISHED, 0)));
         }
+        scope.routes().forEach(route -> after.add(() -> settings.restoreChosenRoute(route.value())));
         for (RestoredShard shard : shards) {
             after.add(shard::configure);
             after.add(shard::finish);
@@ -266,7 +270,7 @@ final class BackupRestore implements RestoreSource<BackupResult> {
                 .filter(saved -> scope.isWhole()
                         || backup.manifest().lineage().stream()
                                 .filter(chosen ->
-                                        options.shards().contains(chosen.key().shard()))
+                                        scope.chosen().contains(chosen.key().shard()))
                                 .anyMatch(chosen -> chosen == saved || saved.precedes(chosen)))
                 .collect(Collectors.toCollection(ArrayList::new));
         for (SavedShard saved : scope.shards()) {

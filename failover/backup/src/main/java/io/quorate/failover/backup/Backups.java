@@ -129,8 +129,8 @@ public final class Backups {
     }
 
     static BackupResult restore(ClusterAdmin admin, StoredBackup backup, RestoreOptions options, BackupReport report) {
-        RestoreAbort abort = new RestoreAbort(
-                NodeModules.calls(admin), RestoreScope.of(backup, options).markId(), options.shards());
+        RestoreScope scope = RestoreScope.of(backup, options);
+        RestoreAbort abort = new RestoreAbort(NodeModules.calls(admin), scope.markId(), scope.chosen());
         return RestoreProcedure.run(new BackupRestore(admin, backup, options, report), abort);
     }
 

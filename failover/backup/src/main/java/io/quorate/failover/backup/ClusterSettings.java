@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Restores zones, routes and the failover policy. It keeps whatever the cluster has set already. */
@@ -38,24 +39,45 @@ record ClusterSettings(ClusterAdmin admin, BackupManifest manifest, BackupReport
 
     /** @throws BackupException if the name of a route is in other use, or another route would divert messages */
     void checkRoutes(Set<ShardId> shards) {
+        checkRoutes(manifest.routes(), shards, "restore onto a new cluster, or choose shards with --only");
+    }
+
+    /** The same for the routes that {@code --only} names. */
+    void checkChosenRoutes(List<ShardId> names, Set<ShardId> shards) {
+        for (ShardId name : names) {
+            Route route = manifest.routes().get(name.value());
+            checkRoutes(
+                    Map.of(name.value(), route),
+                    shards,
+                    "restore onto a new cluster, or restore its shards without the route, with --only "
+                            + route.shards().stream()
+                                    .map(ShardId::value)
+                                    .distinct()
+                                    .collect(Collectors.joining(",")));
+        }
+    }
+
+    private void checkRoutes(Map<String, Route> restored, Set<ShardId> shards, String advice) {
         Map<String, Route> last = routes().last();
-        manifest.routes().forEach((name, route) -> {
+        restored.forEach((name, route) -> {
             if (shards.contains(new ShardId(name))
                     || !last.getOrDefault(name, route).equals(route)) {
                 throw new BackupException(
                         BackupException.Reason.REFUSED,
-                        "the backup has the route " + name
-                                + ", and the cluster uses that name otherwise; restore onto a new cluster, or choose shards with --only");
+                        "the backup has the route " + name + ", and the cluster uses that name otherwise; " + advice);
             }
         });
         Map<String, Route> present = routes().routes();
         Map<String, Route> after = new TreeMap<>(present);
-        after.putAll(manifest.routes());
+        after.putAll(restored);
         manifest.shards().stream()
                 .map(BackupManifest.SavedShard::descriptor)
                 .filter(MessageSenders::maySend)
                 .map(ShardDescriptor::shard)
-                .filter(shard -> new SendingRoutes(shard, manifest.routes())
+                .filter(shard -> restored.equals(manifest.routes())
+                        || restored.values().stream()
+                                .anyMatch(route -> route.shards().contains(shard)))
+                .filter(shard -> new SendingRoutes(shard, restored)
                         .conflictAfter(new SendingRoutes(shard, after))
                         .isPresent())
                 .findFirst()
@@ -74,16 +96,28 @@ record ClusterSettings(ClusterAdmin admin, BackupManifest manifest, BackupReport
 
     void restoreRoutes() {
         ShardOps.Routes now = routes();
-        manifest.routes().forEach((name, route) -> {
-            if (!now.last().containsKey(name)) {
-                NodeModules.calls(admin)
-                        .onMetadata(
-                                ShardOps.CHANGE_ROUTE,
-                                new ShardOps.Reroute(name, false, Optional.empty(), Optional.of(route), List.of()));
-            } else if (!route.equals(now.routes().get(name))) {
-                report.warn("route " + name + " was changed or ended in this cluster, and stays so");
-            }
-        });
+        manifest.routes().keySet().forEach(name -> restoreRoute(name, now, false));
+    }
+
+    /** Also brings back a route that the cluster has ended, if it divided the keys as in the backup, so that no client has another division. */
+    void restoreChosenRoute(String name) {
+        restoreRoute(name, routes(), true);
+    }
+
+    private void restoreRoute(String name, ShardOps.Routes now, boolean evenIfEnded) {
+        Route route = manifest.routes().get(name);
+        Optional<Route> last = Optional.ofNullable(now.last().get(name));
+        if (route.equals(now.routes().get(name))) {
+            return;
+        }
+        if (last.isEmpty() || evenIfEnded && last.get().equals(route)) {
+            NodeModules.calls(admin)
+                    .onMetadata(
+                            ShardOps.CHANGE_ROUTE,
+                            new ShardOps.Reroute(name, false, last, Optional.of(route), List.of()));
+        } else {
+            report.warn("route " + name + " was changed or ended in this cluster, and stays so");
+        }
     }
 
     /**
@@ -95,9 +129,10 @@ record ClusterSettings(ClusterAdmin admin, BackupManifest manifest, BackupReport
         Map<String, Route> present = routes().routes();
         for (String name : routes) {
             if (!manifest.routes().get(name).equals(present.get(name))) {
-                report.warn("route " + name + " led to "
-                        + manifest.routes().get(name).shards()
-                        + ", and --only restores no route; set it with 'quorate topology apply'");
+                report.warn(
+                        "route " + name + " led to "
+                                + manifest.routes().get(name).shards()
+                                + ", and --only restores no route that it does not name; name it, or set it with 'quorate topology apply'");
             }
         }
         boolean hadSettings = !manifest.zones().isEmpty()

@@ -47,17 +47,22 @@ public final class PlaceOps {
 
     public record Marking(String place, UUID id, boolean present) {}
 
-    /** @param shards those that it must have; empty for all */
+    /** @param shards the shards and routes that it must have; empty for all */
     public record Wanted(String place, Optional<Integer> number, List<ShardId> shards) {}
 
-    public record Found(int number, UUID id, List<ShardId> shards) {
+    /** @param routes those that were wanted by name; {@code shards} has their shards */
+    public record Found(
+            int number,
+            UUID id,
+            List<ShardId> shards,
+            @IfSet List<ShardId> routes) {
         static Found of(StoredBackup backup, List<ShardId> wanted) {
+            RestoreScope scope = RestoreScope.of(backup, new RestoreOptions(wanted, true, false, false));
             return new Found(
                     backup.number(),
                     backup.manifest().id(),
-                    RestoreScope.of(backup, new RestoreOptions(wanted, true, false, false)).shards().stream()
-                            .map(BackupManifest.SavedShard::name)
-                            .toList());
+                    scope.shards().stream().map(BackupManifest.SavedShard::name).toList(),
+                    scope.routes());
         }
     }
 

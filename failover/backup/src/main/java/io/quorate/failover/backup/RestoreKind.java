@@ -4,6 +4,7 @@ import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.Procedure;
 import io.quorate.failover.procedure.ProcedureKind;
 import io.quorate.failover.procedure.Submission;
+import io.quorate.statemachine.cluster.metadata.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.NodeModules;
@@ -18,6 +19,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,7 @@ public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
      * @param shards all that are restored, under the names that they get
      * @param whole whether they are all of the backup, and come with the cluster's routes, zones and failover policy
      * @param copied the name in the backup of a shard that gets another one
+     * @param routes those that come back with their shards. A runner of release 0.9 leaves them out, and warns of that
      */
     public record Arguments(
             String place,
@@ -43,9 +46,11 @@ public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
             boolean whole,
             boolean files,
             boolean independent,
-            Optional<ShardId> copied) {
+            Optional<ShardId> copied,
+            @IfSet List<ShardId> routes) {
         public Arguments {
             shards = List.copyOf(shards);
+            routes = List.copyOf(routes);
         }
 
         private RestoreOptions options() {
@@ -55,10 +60,18 @@ public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
                             true,
                             independent,
                             shards.stream().findFirst()))
-                    .orElseGet(() -> new RestoreOptions(whole ? List.of() : shards, files, true, independent));
+                    .orElseGet(() -> new RestoreOptions(
+                            whole
+                                    ? List.of()
+                                    : Stream.concat(shards.stream(), routes.stream())
+                                            .toList(),
+                            files,
+                            true,
+                            independent));
         }
 
         static Arguments of(String place, PlaceOps.Found found, RestoreOptions options) {
+            RestoreScope.checkNoCopyOfRoute(options, found.routes(), found.shards());
             return new Arguments(
                     place,
                     found.number(),
@@ -67,7 +80,8 @@ public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
                     options.shards().isEmpty(),
                     options.files(),
                     options.independent(),
-                    options.name().map(any -> found.shards().get(0)));
+                    options.name().map(any -> found.shards().get(0)),
+                    found.routes());
         }
 
         BackupOps.Hold holdOf(ClusterId target) {
@@ -75,7 +89,7 @@ public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
         }
 
         private Arguments at(String other) {
-            return new Arguments(other, number, backup, shards, whole, files, independent, copied);
+            return new Arguments(other, number, backup, shards, whole, files, independent, copied, routes);
         }
 
         private StoredBackup open(BackupPlace opened) throws IOException {

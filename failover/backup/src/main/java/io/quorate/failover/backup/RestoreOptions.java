@@ -8,7 +8,8 @@ import java.util.Optional;
 /**
  * What to restore, and how.
  *
- * @param shards empty for all, together with the cluster's routes, zones and failover policy
+ * @param shards empty for all, together with the cluster's routes, zones and failover policy. A name that no shard of the backup has may be
+ *     that of one of its routes, which is then restored with its shards
  * @param files whether to restore striped files
  * @param nodesMayRead whether the backup's place means the same to the nodes, so that they can try to read it themselves
  * @param independent whether to leave out the lineage, so that the shards neither fence nor are fenced by those of other clusters

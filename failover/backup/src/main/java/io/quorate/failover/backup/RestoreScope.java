@@ -1,6 +1,7 @@
 package io.quorate.failover.backup;
 
 import io.quorate.failover.backup.BackupManifest.SavedShard;
+import io.quorate.statemachine.cluster.admin.RouteShards;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.RemoteStore;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -32,6 +34,39 @@ record RestoreScope(BackupManifest manifest, RestoreOptions options, BackupFolde
         return markId(manifest.id(), options.name().map(any -> options.shards().get(0)));
     }
 
+    private Optional<List<ShardId>> ofRoute(ShardId name) {
+        return RouteShards.ofRoute(
+                name, manifest.shards().stream().map(SavedShard::name).toList(), manifest.routes());
+    }
+
+    /** Returns the chosen shards by their names in the backup, with those of each chosen route as the backup has it. */
+    List<ShardId> chosen() {
+        return options.shards().stream()
+                .flatMap(name -> ofRoute(name).orElse(List.of(name)).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the routes that were chosen by name, and come back with their shards. */
+    List<ShardId> routes() {
+        return options.shards().stream()
+                .filter(name -> ofRoute(name).isPresent())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the shortest list of names that chooses the same. */
+    private List<ShardId> names() {
+        List<ShardId> routed = routes().stream()
+                .flatMap(route -> ofRoute(route).orElseThrow().stream())
+                .toList();
+        return options.shards().stream()
+                .filter(name -> !routed.contains(name))
+                .distinct()
+                .toList();
+    }
+
     boolean isWhole() {
         return options.shards().isEmpty();
     }
@@ -41,14 +76,30 @@ record RestoreScope(BackupManifest manifest, RestoreOptions options, BackupFolde
         return options.independent() || options.name().isPresent();
     }
 
+    static void checkNoCopyOfRoute(RestoreOptions options, List<ShardId> routes, List<ShardId> shards) {
+        if (options.name().isPresent() && !routes.isEmpty()) {
+            throw new BackupException(
+                    BackupException.Reason.REFUSED,
+                    "another name applies to one shard, but in the backup "
+                            + RouteShards.notAShard(routes.getFirst(), shards));
+        }
+    }
+
     /** Returns the chosen shards, under the names that they get. */
     List<SavedShard> shards() {
         List<ShardId> names = manifest.shards().stream().map(SavedShard::name).toList();
-        for (ShardId shard : options.shards()) {
+        checkNoCopyOfRoute(options, routes(), chosen());
+        List<ShardId> chosen = chosen();
+        for (ShardId shard : chosen) {
             if (!names.contains(shard)) {
                 throw new BackupException(
                         BackupException.Reason.NOT_FOUND,
                         "the backup has no shard " + shard + ", only " + names
+                                + (manifest.routes().isEmpty()
+                                        ? ""
+                                        : " and the routes "
+                                                + new TreeSet<>(
+                                                        manifest.routes().keySet()))
                                 + "; 'quorate backup list' shows the earlier backups");
             }
         }
@@ -58,16 +109,17 @@ record RestoreScope(BackupManifest manifest, RestoreOptions options, BackupFolde
                     "the backup has a shard " + name + " of its own; choose another name with --as");
         });
         return manifest.shards().stream()
-                .filter(shard -> isWhole() || options.shards().contains(shard.name()))
+                .filter(shard -> isWhole() || chosen.contains(shard.name()))
                 .map(shard -> options.name().map(shard::copiedAs).orElse(shard))
                 .toList();
     }
 
-    /** Returns the routes of the backup that lead to a chosen shard, and that only a whole restore brings back. */
+    /** Returns the routes of the backup that lead to a chosen shard, but are not chosen themselves. */
     List<String> omittedRoutes() {
         return manifest.routes().entrySet().stream()
                 .filter(route -> options.name().isEmpty()
-                        && !Collections.disjoint(route.getValue().shards(), options.shards()))
+                        && !Collections.disjoint(route.getValue().shards(), chosen())
+                        && !routes().contains(new ShardId(route.getKey())))
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();
@@ -79,7 +131,7 @@ record RestoreScope(BackupManifest manifest, RestoreOptions options, BackupFolde
                 new ArrayList<>(List.of("backup", "restore", place.toString(), "--number", Integer.toString(number)));
         if (!isWhole()) {
             words.add("--only");
-            words.add(options.shards().stream().map(ShardId::value).sorted().collect(Collectors.joining(",")));
+            words.add(names().stream().map(ShardId::value).sorted().collect(Collectors.joining(",")));
         }
         options.name().ifPresent(name -> words.addAll(List.of("--as", name.value())));
         if (!options.files()) {

@@ -100,7 +100,8 @@ class StoredFormsTest {
         assertStoredAs(new BackupProcedure.Claim(ID, 3), """
                 {"backup":"00000000-0000-0001-0000-000000000002","number":3}""");
         assertStoredAs(
-                new RestoreKind.Arguments("s3://b/p", 3, ID, List.of(ORDERS), true, true, false, Optional.empty()),
+                new RestoreKind.Arguments(
+                        "s3://b/p", 3, ID, List.of(ORDERS), true, true, false, Optional.empty(), List.of()),
                 """
                 {"place":"s3://b/p","number":3,"backup":"00000000-0000-0001-0000-000000000002","shards":["orders"],
                 "whole":true,"files":true,"independent":false}""");
@@ -134,7 +135,7 @@ class StoredFormsTest {
                 "pending":{"generation":1,"command":["backup","restore"]}}""");
         assertStoredAs(
                 new RestoreKind.Arguments(
-                        "/b", 3, ID, List.of(new ShardId("x")), false, true, false, Optional.of(ORDERS)),
+                        "/b", 3, ID, List.of(new ShardId("x")), false, true, false, Optional.of(ORDERS), List.of()),
                 """
                 {"place":"/b","number":3,"backup":"00000000-0000-0001-0000-000000000002","shards":["x"],
                 "whole":false,"files":true,"independent":false,"copied":"orders"}""");
