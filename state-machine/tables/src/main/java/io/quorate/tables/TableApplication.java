@@ -27,6 +27,7 @@ import io.quorate.tables.wire.FreeingCommands;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.OmittedFields;
 import io.quorate.tables.wire.OutboxRequests;
+import io.quorate.tables.wire.RefusalText;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.topology.ShardId;
@@ -105,6 +106,12 @@ public class TableApplication implements Application, Inspectable, MessageSender
     @Override
     public final boolean usesWallClock() {
         return true;
+    }
+
+    @Internal
+    @Override
+    public final Optional<String> codeOfRefusal(Bytes refusal) {
+        return RefusalText.decode(refusal.utf8()).code();
     }
 
     /** Returns true for an operator's deletions, and for the deletion of delivered events and messages. */

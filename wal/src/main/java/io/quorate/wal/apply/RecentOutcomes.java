@@ -18,6 +18,7 @@ public final class RecentOutcomes {
     private static final int MAX_BLOCKS = 256;
 
     private final NavigableMap<Long, BitSet> blocks = new TreeMap<>();
+    private final RecentDetails details = new RecentDetails();
 
     /** Invariant: all outcomes from the first to the last entry are known. */
     private long first = 1;
@@ -27,8 +28,13 @@ public final class RecentOutcomes {
     /** Forgets everything, because the state has moved to this entry without applying those before it. */
     public synchronized void jumpedTo(Lsn applied) {
         blocks.clear();
+        details.clear();
         last = applied.value();
         first = last + 1;
+    }
+
+    public RecentDetails details() {
+        return details;
     }
 
     public synchronized void hadNoEffect(Lsn lsn) {

@@ -3,22 +3,19 @@ package io.quorate.cli.command.data;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EntryPrinter;
-import io.quorate.cli.command.support.EntryText;
 import io.quorate.cli.command.support.ErrorReport;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.OnOneShard;
-import io.quorate.cli.text.TerminalText;
-import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.client.ShardClient;
+import io.quorate.cli.command.support.OnCluster;
+import io.quorate.cli.command.support.OnShards;
+import io.quorate.statemachine.cluster.admin.RouteShards;
 import io.quorate.statemachine.logapp.LogApplication;
-import io.quorate.statemachine.logapp.LogPage;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.subscribe.LogFollower;
 import io.quorate.statemachine.subscribe.LoggedEntries;
-import io.quorate.tables.calls.LoggedCommands;
+import io.quorate.statemachine.subscribe.TrailEntry;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import java.io.BufferedOutputStream;
@@ -27,6 +24,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -34,6 +32,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -41,12 +40,18 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "tail",
         description = {
-            "Prints entries from an LSN on, one per line.",
+            "Prints the entries of a shard or a route, with their times, callers and outcomes.",
             "",
             "For a shard with the application 'log', it prints the stored entries: byte for byte to a pipe or a file,"
                     + " and with control characters escaped to a terminal. For other shards, it prints the commands in the"
                     + " leader's log: decoded for 'kv', as JSON for a table application, otherwise with non-text bytes as \\xNN. That log is deleted up to a"
                     + " checkpoint, and the command names the first entry that remains.",
+            "",
+            "An audit line has the LSN, the time, the caller, the outcome and the entry, with tabs between them. A time after '~' is"
+                    + " cluster time. A terminal gets such lines, except from a 'log' shard; a pipe or a file gets them with --audit.",
+            "",
+            "A route always gives audit lines, each after the name of its shard, in the order of time. It exits with 7 if"
+                    + " a shard cannot be read. --from, --slot and --framed need a shard.",
             "",
             "With --framed each is preceded by its length as 4 bytes, as 'log append --framed' takes it, and is never changed. With"
                     + " --json, one object with the array 'entries' and 'next', the LSN to read on from. An entry of a table application also has 'command'.",
@@ -55,11 +60,18 @@ import tools.jackson.databind.node.ObjectNode;
                     + " error. With --json it prints one object per line. It fails once the shard is removed, even if another"
                     + " gets its name."
         },
-        footer = {"  quorate log tail audit --from 1", "  quorate log tail audit --from 1000 --follow --lsn"})
-final class LogTailCommand extends OnOneShard implements Callable<Integer> {
+        footer = {
+            "  quorate log tail audit --from 1",
+            "  quorate log tail audit --from 1000 --follow --lsn",
+            "  quorate log tail shop --audit"
+        })
+final class LogTailCommand extends OnCluster implements Callable<Integer> {
     private static final Duration LONG_POLL = Duration.ofSeconds(2);
     /** Of one read that is repeated anyway. */
     private static final Duration FOLLOW_PATIENCE = Duration.ofSeconds(5);
+
+    @Parameters(index = "0", paramLabel = "SHARD", description = OnShards.NAME)
+    private ShardId shard;
 
     @Spec
     private CommandSpec spec;
@@ -87,6 +99,9 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
     @Option(names = "--lsn", description = "Print the LSN before each entry.")
     private boolean lsn;
 
+    @Option(names = "--audit", description = "Print the LSN, time, caller and outcome before each entry.")
+    private boolean audit;
+
     @Option(names = "--framed", description = "Print entries framed by lengths.")
     private boolean framed;
 
@@ -97,23 +112,29 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
             description = "How lines are written: text, hex or base64. Default: ${DEFAULT-VALUE}")
     private Encoding encoding;
 
-    /** Opened once an entry looks like a command of a table application. */
-    private Optional<QuorateClient> catalogClient = Optional.empty();
-
-    private LoggedCommands commands;
+    private TrailText text;
 
     @Override
-    public Integer call() throws IOException {
-        if (framed && encoding != Encoding.TEXT) {
-            throw new ParameterException(spec.commandLine(), "--encoding applies to lines, not to --framed");
+    public Integer call() throws IOException, InterruptedException {
+        if (framed && (encoding != Encoding.TEXT || audit)) {
+            throw new ParameterException(
+                    spec.commandLine(), (audit ? "--audit" : "--encoding") + " applies to lines, not to --framed");
         }
-        ShardDescriptor found = cluster().find(output()::progress, shard());
+        ShardDescriptor found;
+        try {
+            found = cluster().find(output()::progress, shard);
+        } catch (CommandFailure failure) {
+            return tailRoute(cluster().routeAfter(failure, shard).orElseThrow(() -> failure));
+        }
+        boolean isLog = found.application().equals(LogApplication.NAME);
+        audit |= output().isTerminal() && !isLog && !framed && encoding == Encoding.TEXT;
         Optional<String> through = Optional.ofNullable(slot);
         try (ClusterAdmin slots = cluster().openAdmin(found, trouble -> {});
                 ClusterAdmin reads = cluster().openAdmin(found, trouble -> {}, patience());
                 LoggedEntries source = new LoggedEntries(
                         reads, found, through, longPoll(), now -> cluster().client(now, patience()))) {
-            LogFollower<LogPage.Entry> follower = new LogFollower<>(slots, found, through, source);
+            source.withDetails(audit || output().json() && !isLog);
+            LogFollower<TrailEntry> follower = new LogFollower<>(slots, found, through, source);
             if (through.isEmpty()) {
                 follower.moveTo(new Lsn(from.value() - 1));
             }
@@ -121,11 +142,24 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
         }
     }
 
-    private int print(ShardDescriptor found, LogFollower<LogPage.Entry> follower, ClusterAdmin admin)
-            throws IOException {
+    private int tailRoute(List<ShardId> shards) throws InterruptedException {
+        for (String option : List.of("--from", "--slot", "--framed")) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new CommandFailure(
+                        ExitCode.USAGE,
+                        option + " applies to the log of one shard: " + RouteShards.notAShard(shard, shards));
+            }
+        }
+        Duration timeout = follow ? patience() : cluster().timeoutOr(FOLLOW_PATIENCE);
+        return new RouteTail(cluster(), output(), encoding, follow, timeout)
+                .run(shard, longPoll())
+                .status();
+    }
+
+    private int print(ShardDescriptor found, LogFollower<TrailEntry> follower, ClusterAdmin admin) throws IOException {
         OutputStream out = new BufferedOutputStream(System.out, 1 << 16); // which others still need: never closed
-        commands = new LoggedCommands(() -> catalogSource(found));
-        EntryPrinter printer = printer(found, out);
+        text = new TrailText(cluster(), found, encoding, patience());
+        EntryPrinter printer = printer(out);
         printer.begin();
         try {
             tail(follower, (entries, end) -> take(printer, entries, end), admin);
@@ -137,20 +171,10 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
             }
             throw failure;
         } finally {
-            catalogClient.ifPresent(QuorateClient::close);
+            text.close();
         }
         printer.end(follower.position().next(), Optional.empty());
         return isOneObject() ? confirm(follower) : ExitCode.OK.status();
-    }
-
-    /** Each reading takes a new client, because the shard may have moved since the last. */
-    private Optional<ShardClient> catalogSource(ShardDescriptor found) {
-        if (ApplicationCatalog.builtIn().names().contains(found.application())) {
-            return Optional.empty();
-        }
-        catalogClient.ifPresent(QuorateClient::close);
-        catalogClient = Optional.of(cluster().client(found, patience()));
-        return catalogClient.map(client -> client.shard(shard()));
     }
 
     /** The object on standard output is whole: there is no room for an error there. */
@@ -170,23 +194,17 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
         return output().json() && !follow;
     }
 
-    private EntryPrinter printer(ShardDescriptor found, OutputStream out) {
+    private EntryPrinter printer(OutputStream out) {
         if (output().json()) {
-            return follow
-                    ? EntryPrinter.objects(output(), commands)
-                    : EntryPrinter.oneObject(output(), shard(), commands);
+            Function<TrailEntry, ?> json = entry -> text.json(entry, Map.of());
+            return follow ? EntryPrinter.objects(output(), json) : EntryPrinter.oneObject(output(), shard, json);
         }
-        return framed ? EntryPrinter.frames(out) : EntryPrinter.lines(out, lsn, form(found.application()));
-    }
-
-    private EntryText.Form form(String application) {
-        boolean escaped = output().isTerminal() && application.equals(LogApplication.NAME);
-        EntryText.Form plain = EntryText.of(application);
-        return encoding != Encoding.TEXT || escaped
-                ? entry -> Bytes.utf8(encoding.field(entry))
-                : entry -> commands.json(entry)
-                        .map(json -> Bytes.utf8(TerminalText.lines(json)))
-                        .orElseGet(() -> plain.of(entry));
+        if (audit) {
+            return EntryPrinter.lines(out, false, entry -> Bytes.utf8(text.line(entry)));
+        }
+        return framed
+                ? EntryPrinter.frames(out)
+                : EntryPrinter.lines(out, lsn, entry -> text.content(entry.data(), output().isTerminal()));
     }
 
     private Duration patience() {
@@ -200,8 +218,7 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
         return follow ? wait : Duration.ZERO;
     }
 
-    private void tail(
-            LogFollower<LogPage.Entry> follower, LogFollower.Reader<LogPage.Entry> reader, ClusterAdmin admin) {
+    private void tail(LogFollower<TrailEntry> follower, LogFollower.Reader<TrailEntry> reader, ClusterAdmin admin) {
         if (follow) {
             Function<Lsn, String> resumption = after -> "goes on from lsn " + after.next() + ledBy(admin);
             follower.follow(reader, new FollowNotes("log tail", output(), slot, resumption));
@@ -210,10 +227,10 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
         }
     }
 
-    private Lsn take(EntryPrinter printer, List<LogPage.Entry> entries, Lsn end) {
-        commands.mayBeOutdated();
+    private Lsn take(EntryPrinter printer, List<TrailEntry> entries, Lsn end) {
+        text.mayBeOutdated();
         try {
-            for (LogPage.Entry entry : entries) {
+            for (TrailEntry entry : entries) {
                 printer.print(entry);
             }
             printer.flush();
@@ -226,7 +243,7 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
 
     private String ledBy(ClusterAdmin admin) {
         try {
-            return ", led by " + admin.typed().leader(shard()).node().value();
+            return ", led by " + admin.typed().leader(shard).node().value();
         } catch (AdminException theNextReadReportsIt) {
             return "";
         }

@@ -1,25 +1,23 @@
 package io.quorate.cli.command.support;
 
-import io.quorate.statemachine.logapp.LogPage;
-import io.quorate.tables.calls.LoggedCommands;
+import io.quorate.statemachine.subscribe.TrailEntry;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.util.RawValue;
 
 /** Forms in which entries are printed. Call {@link #begin}, {@link #print} for each, {@link #end}. */
 public interface EntryPrinter {
     /** Nothing was printed before. */
     default void begin() {}
 
-    void print(LogPage.Entry entry) throws IOException;
+    void print(TrailEntry entry) throws IOException;
 
     /** What was printed reaches its reader now. */
     default void flush() throws IOException {}
@@ -35,7 +33,7 @@ public interface EntryPrinter {
     }
 
     /** One JSON object: {@code shard}, {@code entries}, {@code next}, and {@code error} if it came to that. */
-    static EntryPrinter oneObject(Output output, ShardId shard, LoggedCommands commands) {
+    static EntryPrinter oneObject(Output output, ShardId shard, Function<TrailEntry, ?> json) {
         return new EntryPrinter() {
             private String separator = "";
 
@@ -45,8 +43,8 @@ public interface EntryPrinter {
             }
 
             @Override
-            public void print(LogPage.Entry entry) {
-                output.line(separator + Output.toJson(json(entry, commands)));
+            public void print(TrailEntry entry) {
+                output.line(separator + Output.toJson(json.apply(entry)));
                 separator = ",";
             }
 
@@ -60,16 +58,8 @@ public interface EntryPrinter {
     }
 
     /** A JSON object a line: of entries without an end. */
-    static EntryPrinter objects(Output output, LoggedCommands commands) {
-        return entry -> output.line(Output.toJson(json(entry, commands)));
-    }
-
-    private static Map<String, Object> json(LogPage.Entry entry, LoggedCommands commands) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("lsn", entry.lsn().value());
-        JsonText.put(json, "entry", entry.data());
-        commands.json(entry.data()).ifPresent(command -> json.put("command", new RawValue(command)));
-        return json;
+    static EntryPrinter objects(Output output, Function<TrailEntry, ?> json) {
+        return entry -> output.line(Output.toJson(json.apply(entry)));
     }
 
     /** Each preceded by its length in four bytes. */
@@ -77,7 +67,7 @@ public interface EntryPrinter {
         DataOutputStream data = new DataOutputStream(out);
         return new EntryPrinter() {
             @Override
-            public void print(LogPage.Entry entry) throws IOException {
+            public void print(TrailEntry entry) throws IOException {
                 data.writeInt(entry.data().length());
                 data.write(entry.data().toArray());
             }
@@ -90,14 +80,14 @@ public interface EntryPrinter {
     }
 
     /** A line each, in a form that lines can have. */
-    static EntryPrinter lines(OutputStream out, boolean withLsn, EntryText.Form form) {
+    static EntryPrinter lines(OutputStream out, boolean withLsn, Function<TrailEntry, Bytes> form) {
         return new EntryPrinter() {
             @Override
-            public void print(LogPage.Entry entry) throws IOException {
+            public void print(TrailEntry entry) throws IOException {
                 if (withLsn) {
                     out.write((entry.lsn() + "\t").getBytes(StandardCharsets.UTF_8));
                 }
-                form.of(entry.data()).writeTo(out);
+                form.apply(entry).writeTo(out);
                 out.write('\n');
             }
 

@@ -182,6 +182,19 @@ class UserTextTest {
         assertThat(piped("log", "tail", "events")).isEqualTo(RED + "\n");
         assertThat(shown("log", "tail", "events")).isEqualTo("\\x1b[31m\n");
         assertThat(piped("log", "tail", "events", "--encoding", "hex")).isEqualTo("1b5b33316d\n");
+        assertThat(piped("log", "tail", "events", "--audit"))
+                .matches("\\d+\t~20\\S+Z\tunnamed\tapplied\t\\\\x1b\\[31m\n");
+    }
+
+    @Test
+    void onlyATerminalGetsAuditLinesWithoutAsking() {
+        piped("shards", "create", "trail");
+        piped("kv", "put", "trail", "k", "v");
+
+        assertThat(piped("log", "tail", "trail")).isEqualTo("put k v\n");
+        assertThat(shown("log", "tail", "trail"))
+                .matches("\\d+\t~20\\S+Z\tunnamed\tapplied\tput k v\n")
+                .isEqualTo(piped("log", "tail", "trail", "--audit"));
     }
 
     @Test

@@ -98,6 +98,11 @@ public interface Inspectable {
         return Optional.empty();
     }
 
+    /** Returns the code in the text of a refusal, if it has one. It must not throw. */
+    default Optional<String> codeOfRefusal(Bytes refusal) {
+        return Optional.empty();
+    }
+
     /** Reads a bounded part of the state, under the rules of {@link Application#query}. */
     Report inspect(StateView view);
 

@@ -24,7 +24,17 @@ public final class NodeCommands {
     private static final Bytes OUTBOX =
             Bytes.wrap(new byte[] {(byte) 0xfe, 2, 'O', 'u', 't', 'b', 'o', 'x', 'A', 'd', 'm', 'i', 'n', 0});
 
+    /** The string {@code Deliver} as an element of a tuple. */
+    private static final Bytes DELIVER = Bytes.wrap(new byte[] {2, 'D', 'e', 'l', 'i', 'v', 'e', 'r', 0});
+
     private NodeCommands() {}
+
+    /** Returns true for a batch of messages to their receiver. */
+    public static boolean isDelivery(Bytes command) {
+        return command.startsWith(START)
+                && command.slice(START.length(), command.length() - START.length())
+                        .startsWith(DELIVER);
+    }
 
     public static boolean includes(Bytes command) {
         return command.startsWith(START)

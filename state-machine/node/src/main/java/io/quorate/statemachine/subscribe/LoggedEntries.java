@@ -2,21 +2,31 @@ package io.quorate.statemachine.subscribe;
 
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.logapp.LogPage;
 import io.quorate.statemachine.logapp.LogQuery;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.TailOperations;
+import io.quorate.statemachine.service.AdminError;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.slot.EntryDetails;
+import io.quorate.wal.slot.EntryOutcomes;
 import java.time.Duration;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Reads the entries that a shard of the application {@code log} stores, or the commands in the leader's log of any other shard. */
-public final class LoggedEntries implements LogSource<LogPage.Entry> {
+public final class LoggedEntries implements LogSource<TrailEntry> {
     /** A shorter log under the same name looks like an idle one, so the shard is checked at this period while nothing comes. */
     private static final Duration CHECK_PERIOD = Duration.ofSeconds(1);
 
@@ -27,6 +37,10 @@ public final class LoggedEntries implements LogSource<LogPage.Entry> {
     private final Function<ShardDescriptor, QuorateClient> clients;
     private Optional<QuorateClient> client = Optional.empty();
     private boolean mayHaveMoved;
+    private boolean detailed;
+    /** Only a read after one that found nothing waits, so a reader learns at once that it has reached the end. */
+    private boolean idle;
+
     private long checkedNanos = System.nanoTime();
 
     /**
@@ -47,29 +61,103 @@ public final class LoggedEntries implements LogSource<LogPage.Entry> {
         this.clients = clients;
     }
 
+    /** Asks for the outcomes and times of the entries too, which takes further calls for each page. */
+    public LoggedEntries withDetails(boolean wanted) {
+        detailed = wanted;
+        return this;
+    }
+
     @Override
-    public Page<LogPage.Entry> after(Lsn position) {
-        Lsn from = position.next();
-        LogPage page = shard.application().equals(LogApplication.NAME) ? stored(from) : logged(from);
-        if (!page.next().equals(from) || System.nanoTime() - checkedNanos >= CHECK_PERIOD.toNanos()) {
+    public Page<TrailEntry> after(Lsn position) {
+        Page<TrailEntry> page = isStored() ? dated(stored(position.next())) : logged(position.next());
+        idle = page.end().equals(position);
+        if (!idle || System.nanoTime() - checkedNanos >= CHECK_PERIOD.toNanos()) {
             SameShard.require(admin, shard);
             checkedNanos = System.nanoTime();
         }
-        List<LogPage.Entry> entries = page.entries();
-        if (slot.isPresent() && !entries.isEmpty()) {
-            Lsn last = entries.getLast().lsn();
+        if (slot.isPresent() && !page.entries().isEmpty()) {
+            Lsn last = page.entries().getLast().lsn();
             admin.outcomes(shard.shard(), slot.get(), last, last); // It fails unless the slot is active.
         }
-        return new Page<>(entries, new Lsn(page.next().value() - 1));
+        return page;
     }
 
-    private LogPage logged(Lsn from) {
-        LogSlice slice = admin.tail(shard.shard(), from, wait);
-        return new LogPage(
-                slice.entries().stream()
-                        .map(entry -> new LogPage.Entry(entry.lsn(), entry.payload()))
+    private boolean isStored() {
+        return shard.application().equals(LogApplication.NAME);
+    }
+
+    /** Returns the first LSN from this one on at which a read can begin. */
+    Lsn firstKept(Lsn from) {
+        return isStored() || isInLog(from)
+                ? from
+                : firstInLog(from, new Lsn(admin.typed().leader(shard.shard()).appliedLsn() + 1));
+    }
+
+    /** Bisects, because only the text of a node's error names that entry. The log must have {@code kept}, or end before it. */
+    private Lsn firstInLog(Lsn deleted, Lsn kept) {
+        if (kept.value() - deleted.value() <= 1) {
+            return kept;
+        }
+        Lsn middle = new Lsn((deleted.value() + kept.value()) / 2);
+        return isInLog(middle) ? firstInLog(deleted, middle) : firstInLog(middle, kept);
+    }
+
+    private boolean isInLog(Lsn lsn) {
+        return readUnlessDeleted(lsn, Optional.of(1)).isPresent();
+    }
+
+    private Optional<LogSlice> readUnlessDeleted(Lsn from, Optional<Integer> maxEntries) {
+        LogOps.Tail request =
+                new LogOps.Tail(shard.shard(), from, maxEntries, 0, VersionSupport.FEATURE_LEVELS.newest());
+        try {
+            return Optional.of(TailOperations.read(NodeModules.calls(admin).onLeader(LogOps.TAIL, request)));
+        } catch (AdminException e) {
+            if (e.kind() != AdminError.TRUNCATED) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private Page<TrailEntry> logged(Lsn from) {
+        LogSlice slice = admin.tail(shard.shard(), from, idle ? wait : Duration.ZERO);
+        Lsn end = new Lsn(slice.next().value() - 1);
+        if (!detailed || slice.entries().isEmpty()) {
+            return new Page<>(TrailEntry.join(slice.entries(), EntryOutcomes.unknownUpTo(end), EntryDetails.NONE), end);
+        }
+        LogOps.Range range =
+                new LogOps.Range(shard.shard(), slice.entries().getFirst().lsn(), end, Optional.empty(), true);
+        LogOps.Outcomes known = NodeModules.calls(admin).onLeader(LogOps.OUTCOMES, range);
+        EntryOutcomes outcomes = new EntryOutcomes(known.knownFrom(), Set.copyOf(known.withoutEffect()));
+        return new Page<>(
+                TrailEntry.join(slice.entries(), outcomes, known.details().orElse(EntryDetails.NONE)), end);
+    }
+
+    private Page<TrailEntry> dated(LogPage page) {
+        Map<Lsn, TrailEntry.Time> times = detailed && !page.entries().isEmpty()
+                ? times(
+                        page.entries().getFirst().lsn(),
+                        page.entries().getLast().lsn())
+                : Map.of();
+        return new Page<>(
+                page.entries().stream()
+                        .map(it -> TrailEntry.stored(it.lsn(), it.data(), Optional.ofNullable(times.get(it.lsn()))))
                         .toList(),
-                slice.next());
+                new Lsn(page.next().value() - 1));
+    }
+
+    /** A stored entry has a time only while it is in the leader's log too. */
+    private Map<Lsn, TrailEntry.Time> times(Lsn first, Lsn last) {
+        Map<Lsn, TrailEntry.Time> times = new HashMap<>();
+        Lsn from = isInLog(first) ? first : isInLog(last) ? firstInLog(first, last) : last.next();
+        while (from.compareTo(last) <= 0) {
+            Optional<LogSlice> slice = readUnlessDeleted(from, Optional.empty())
+                    .filter(it -> !it.entries().isEmpty());
+            slice.ifPresent(it ->
+                    it.entries().forEach(entry -> times.put(entry.lsn(), TrailEntry.timeOf(entry, EntryDetails.NONE))));
+            from = slice.map(LogSlice::next).orElse(last.next());
+        }
+        return times;
     }
 
     /** After a failed read the shard may be on other nodes, or gone. */

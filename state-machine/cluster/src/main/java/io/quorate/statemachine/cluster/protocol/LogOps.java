@@ -20,6 +20,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.slot.EntryDetails;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.StripedObjects.Listing;
 import java.io.ByteArrayOutputStream;
@@ -126,9 +127,15 @@ public final class LogOps {
 
     public record Entry(Lsn lsn, long epoch, long timestampMillis, Bytes record) {}
 
-    public record Range(ShardId shard, Lsn first, Lsn last, Optional<String> slot) implements ShardRequest {}
+    /** @param details whether to add them to the reply, which release 0.9 never does */
+    public record Range(
+            ShardId shard,
+            Lsn first,
+            Lsn last,
+            Optional<String> slot,
+            @IfSet boolean details) implements ShardRequest {}
 
-    public record Outcomes(Lsn knownFrom, List<Lsn> withoutEffect) {}
+    public record Outcomes(Lsn knownFrom, List<Lsn> withoutEffect, Optional<EntryDetails> details) {}
 
     /** Without a group, it asks only where to begin: after what the slot has confirmed, or else at the end of the log. Here and in the reply, revisions take the place of LSNs. */
     public record Watch(ShardId shard, Optional<UUID> group, Lsn after, Optional<String> slot, long waitMillis)

@@ -121,7 +121,7 @@ final class ChangeOperations {
         Lsn first = slice.entries().get(0).lsn();
         Lsn last = slice.entries().get(slice.entries().size() - 1).lsn();
         LogOps.Outcomes outcomes =
-                OutcomeOperations.answer(shard, new LogOps.Range(request.shard(), first, last, request.slot()));
+                OutcomeOperations.answer(shard, new LogOps.Range(request.shard(), first, last, request.slot(), false));
         if (outcomes.knownFrom().compareTo(first) > 0) {
             throw new AdminException(
                     AdminError.TRUNCATED, "this replica does not know whether entry " + first + " took effect");

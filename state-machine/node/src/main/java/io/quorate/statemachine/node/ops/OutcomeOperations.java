@@ -44,12 +44,14 @@ public final class OutcomeOperations {
             throw new AdminException(AdminError.NOT_LEADER, e.getMessage(), e);
         }
         return new LogOps.Outcomes(
-                outcomes.knownFrom(), outcomes.withoutEffect().stream().sorted().toList());
+                outcomes.knownFrom(),
+                outcomes.withoutEffect().stream().sorted().toList(),
+                request.details() ? Optional.of(shard.shipping().details(first, last)) : Optional.empty());
     }
 
     /** Asks the shard's leader. */
     public static EntryOutcomes ask(ClusterCalls calls, ShardId shard, Optional<String> slot, Lsn first, Lsn last) {
-        LogOps.Outcomes answer = calls.onLeader(LogOps.OUTCOMES, new LogOps.Range(shard, first, last, slot));
+        LogOps.Outcomes answer = calls.onLeader(LogOps.OUTCOMES, new LogOps.Range(shard, first, last, slot, false));
         return new EntryOutcomes(answer.knownFrom(), Set.copyOf(answer.withoutEffect()));
     }
 

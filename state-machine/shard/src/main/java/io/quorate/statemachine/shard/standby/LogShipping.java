@@ -44,6 +44,7 @@ import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.ship.ShippedState;
+import io.quorate.wal.slot.EntryDetails;
 import io.quorate.wal.slot.EntryOutcomes;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.UserFiles;
@@ -134,6 +135,11 @@ public final class LogShipping implements ShardShipping {
     @Override
     public EntryOutcomes outcomes(Lsn first, Lsn last) {
         return state.reader().outcomes(first, last);
+    }
+
+    @Override
+    public EntryDetails details(Lsn first, Lsn last) {
+        return state.reader().details(first, last);
     }
 
     @Override

@@ -37,6 +37,7 @@ import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.Numbering;
 import io.quorate.wal.ship.OwnedKeys;
 import io.quorate.wal.ship.ShippedState;
+import io.quorate.wal.slot.EntryDetails;
 import io.quorate.wal.slot.EntryOutcomes;
 import io.quorate.wal.slot.SlotCommand;
 import java.util.List;
@@ -282,6 +283,10 @@ public final class StateReader {
         } finally {
             use.exit();
         }
+    }
+
+    public EntryDetails details(Lsn first, Lsn last) {
+        return recent.details().between(first, last);
     }
 
     /** As {@link StoredArchiveMark#read}. */

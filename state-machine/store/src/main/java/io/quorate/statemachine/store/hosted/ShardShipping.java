@@ -19,6 +19,7 @@ import io.quorate.wal.ship.OwnedKeys;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.ship.ShippedEntries;
+import io.quorate.wal.slot.EntryDetails;
 import io.quorate.wal.slot.EntryOutcomes;
 import java.io.IOException;
 import java.time.Duration;
@@ -44,6 +45,9 @@ public interface ShardShipping {
      * @throws io.quorate.wal.log.ReadUnavailableException if the replica's state cannot be read
      */
     EntryOutcomes outcomes(Lsn first, Lsn last);
+
+    /** Returns the refusals and the wall-clock times that this replica remembers of the same entries. */
+    EntryDetails details(Lsn first, Lsn last);
 
     /** The {@link LogEntry#checksum} of an entry; 0 if this replica has not applied it, or no longer knows it. Fails as {@link #tail} does. */
     CompletableFuture<Integer> checksum(Lsn lsn);

@@ -163,6 +163,7 @@ public final class ReplicaStateMachine {
         sequencer.checkTimersWith(timers::isPending);
         sequencer.announceShippedTo(this::beforeShipped);
         wallClock = new StoredWallClock(store, system);
+        noteClock(position.lsn().next());
         answers = new StoredAnswers(store, system);
         sequencer.eraseAnswersWith(answers::erase);
         sequencer.setKeyLifetimeWith(answers::changeLifetime);
@@ -512,9 +513,16 @@ public final class ReplicaStateMachine {
         return taken.outcomes;
     }
 
+    private void noteClock(Lsn from) {
+        wallClock.from(from).ifPresent(recentOutcomes.details()::clockChanged);
+    }
+
     private void placed(LogEntry entry) {
         timers.placed(entry);
         wallClock.placed(entry);
+        if (StoredWallClock.isReading(entry.record())) {
+            noteClock(entry.lsn());
+        }
         keys.placed(entry);
         if (entry.kind() != EntryKind.USER) {
             StoredArchiveMark.update(entry, system, store, batch);
@@ -658,6 +666,13 @@ public final class ReplicaStateMachine {
         }
         if (result.refused()) {
             transaction.rollback();
+            recentOutcomes
+                    .details()
+                    .refused(
+                            entry.lsn(),
+                            application instanceof Inspectable tables
+                                    ? tables.codeOfRefusal(result.value())
+                                    : Optional.empty());
         }
         return result;
     }

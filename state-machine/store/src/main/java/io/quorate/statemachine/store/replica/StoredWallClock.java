@@ -10,7 +10,10 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.slot.EntryDetails;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -75,6 +78,11 @@ public final class StoredWallClock {
     /** Returns the wall-clock time of the last entry, if there was a reading. */
     OptionalLong latestMillis() {
         return hasReading ? OptionalLong.of(latestMillis) : OptionalLong.empty();
+    }
+
+    /** Returns what dates the entries from this one on, until the next reading. */
+    Optional<EntryDetails.Clock> from(Lsn lsn) {
+        return hasReading ? Optional.of(new EntryDetails.Clock(lsn, offsetMillis, latestMillis)) : Optional.empty();
     }
 
     /** Takes note of an entry of any kind, after its effect. */
