@@ -109,6 +109,9 @@ http: 127.0.0.1:7101
 # How long a stop waits for what was accepted.
 # drain: 10s
 
+# A call of tables that takes this long on this node is logged, and "quorate tables requests" shows its stages.
+# slowCall: 500ms
+
 # Encryption and authentication, for every port.
 # tls:
 #   certificate: n1.crt    # PEM, this node's certificate first

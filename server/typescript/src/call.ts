@@ -19,6 +19,7 @@ export interface Message {
 export interface Call extends Message {
   readonly changes: boolean;
   readonly idempotencyKey: string | undefined;
+  readonly traceparent: string | undefined;
   readonly timeoutMillis: number;
   readonly attemptTimeoutMillis: number;
   readonly signal: AbortSignal | undefined;
@@ -77,7 +78,8 @@ async function attempt(
   const timeout = new Timeout(call.attemptTimeoutMillis, signal);
   try {
     const key = call.idempotencyKey === undefined ? {} : { "Idempotency-Key": call.idempotencyKey };
-    const response = await post(node, call, { ...headers, ...key }, timeout.signal);
+    const trace = call.traceparent === undefined ? {} : { traceparent: call.traceparent };
+    const response = await post(node, call, { ...headers, ...key, ...trace }, timeout.signal);
     if (!response.ok) return await ofResponse(response);
     return { answer: response.status === 204 ? undefined : await response.json() };
   } catch (cause) {

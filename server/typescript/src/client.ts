@@ -22,6 +22,8 @@ export interface CallOptions {
   signal?: AbortSignal | undefined;
   /** Replaces the client's `timeoutMillis`. */
   timeoutMillis?: number | undefined;
+  /** The caller's span, in the form of W3C Trace Context. A command or a query continues its trace. */
+  traceparent?: string | undefined;
 }
 
 export interface CommandOptions extends CallOptions {
@@ -145,6 +147,7 @@ export function connect<Paths>(options: ClientOptions): Client<Paths> {
       timeoutMillis: positive("timeoutMillis", own.timeoutMillis ?? timeoutMillis) + waitMillis,
       attemptTimeoutMillis: attemptTimeoutMillis + waitMillis,
       signal: own.signal,
+      traceparent: own.traceparent,
     };
   }
 

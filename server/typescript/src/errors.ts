@@ -1,5 +1,6 @@
 interface Details extends ErrorOptions {
   status?: number | undefined;
+  callId?: string | undefined;
 }
 
 /** A call or a watch has failed. The subclass says whether it has changed anything. */
@@ -8,11 +9,14 @@ export abstract class QuorateError extends Error {
   readonly code: string;
   /** The HTTP status, if there was an answer. */
   readonly status: number | undefined;
+  /** The id by which `quorate tables requests --id` finds the last attempt, if a node has answered it. */
+  readonly callId: string | undefined;
 
   constructor(code: string, message: string, details: Details = {}) {
     super(message, details);
     this.code = code;
     this.status = details.status;
+    this.callId = details.callId;
   }
 }
 
@@ -34,7 +38,8 @@ export class IndeterminateError extends QuorateError {
 
   constructor(idempotencyKey: string | undefined, cause: unknown) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    super("INDETERMINATE", `the change may or may not have happened: ${reason}`, { cause });
+    const callId = cause instanceof QuorateError ? cause.callId : undefined;
+    super("INDETERMINATE", `the change may or may not have happened: ${reason}`, { cause, callId });
     this.idempotencyKey = idempotencyKey;
   }
 }

@@ -17,17 +17,18 @@ export interface Problem {
   code: string;
   detail: string;
   outcome?: "rejected" | "indeterminate";
+  callId?: string;
 }
 
 const TEMPORARY = new Set([408, 429, 500, 502, 503, 504]);
 const NOT_CONNECTED = new Set<unknown>(["ECONNREFUSED", "ENOTFOUND"]);
 
-export function ofProblem({ status, code, detail, outcome }: Problem): Failure {
+export function ofProblem({ status, code, detail, outcome, callId }: Problem): Failure {
   if (status === 409 && (code === "REFUSED" || code === code.toLowerCase())) {
-    return { error: new RefusalError(code, detail, { status }), temporary: false, uncertain: false };
+    return { error: new RefusalError(code, detail, { status, callId }), temporary: false, uncertain: false };
   }
   return {
-    error: new RejectedError(code, detail, { status }),
+    error: new RejectedError(code, detail, { status, callId }),
     temporary: code === "CONFLICT" || (TEMPORARY.has(status) && code !== "QUERY_FAILED"),
     uncertain: outcome === undefined ? status >= 500 : outcome !== "rejected",
   };

@@ -98,6 +98,16 @@ for (const [doubt, cause] of Object.entries(doubts)) {
   });
 }
 
+test("a call sends its traceparent, and its error has the id of the answer", async (t) => {
+  const { client, next } = await start(t, 1);
+  const traceparent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+  const result = client.command("Add", ADD, { traceparent });
+  const exchange = await next();
+  exchange.fail(409, "full", "rejected");
+  await assert.rejects(result, { code: "full", callId: "5f0c2a9e41d7b683" });
+  assert.equal(exchange.headers.traceparent, traceparent);
+});
+
 test("a refusal answers for the earlier attempts too", async (t) => {
   const { client, next } = await start(t, 2);
   const result = client.command("Clear", { topic: "t" });

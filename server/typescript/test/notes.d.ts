@@ -294,6 +294,8 @@ export interface components {
              * @description 1 at first, and one more after each failure or expired lease.
              */
             attempt?: number;
+            /** @description Present if a traced call has caused the event. */
+            traceparent?: string;
         };
         ClearRequest: {
             topic: string;
@@ -377,6 +379,8 @@ export interface components {
             detail: string;
             /** @description The name of the error, for programs. A table application's own codes are in lower case. */
             code: string;
+            /** @description The header Quorate-Call-Id, by which 'quorate tables requests --id' finds a command or a query. */
+            callId?: string;
             /** @description With the code WRONG_SHARD, the shard that the key went to. */
             owner?: string;
             /**

@@ -29,7 +29,7 @@ export class Exchange {
   fail(status: number, code: string, outcome = "rejected", headers = {}): void {
     this.response
       .writeHead(status, { "Content-Type": "application/problem+json", ...headers })
-      .end(JSON.stringify({ status, code, detail: `detail of ${code}`, outcome }));
+      .end(JSON.stringify({ status, code, detail: `detail of ${code}`, outcome, callId: "5f0c2a9e41d7b683" }));
   }
 
   write(chunk: string | Uint8Array): void {

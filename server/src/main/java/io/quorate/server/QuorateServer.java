@@ -135,6 +135,8 @@ public final class QuorateServer implements AutoCloseable {
         Optional<TlsMaterial> tls = settings.node.tls().map(TlsMaterial::load);
         registerMetrics(settings);
         QuorateNode opened = startNodeAndHttp(settings, tls);
+        http.ifPresent(server -> server.reportCallsTo(
+                () -> opened.host().map(host -> host.shards().calls())));
         http.filter(_ -> opened.access().isEnforced())
                 .ifPresent(server ->
                         server.acceptUsers(settings.node.dataDirectory().resolve(ISSUER_KEYS)));

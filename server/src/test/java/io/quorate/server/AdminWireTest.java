@@ -12,6 +12,7 @@ import io.quorate.failover.procedure.calls.ArbiterCalls;
 import io.quorate.failover.procedure.calls.PolicyCalls;
 import io.quorate.server.support.SupportOps;
 import io.quorate.statemachine.client.json.Json;
+import io.quorate.statemachine.cluster.admin.CallReport;
 import io.quorate.statemachine.cluster.admin.RequestReport;
 import io.quorate.statemachine.cluster.metadata.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -78,6 +79,7 @@ class AdminWireTest {
             PendingOps.class,
             ExportOps.class,
             RequestReport.class,
+            CallReport.class,
             RecoveryProtocol.class,
             SalvageOperations.class,
             ProtectionLapses.class,

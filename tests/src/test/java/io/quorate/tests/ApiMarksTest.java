@@ -36,6 +36,8 @@ class ApiMarksTest {
     /** What stable types show although it is not stable, as a pattern over simple names of our own types, and why they may. */
     private static final Map<String, String> REASONS = Map.of(
             "QuorateMetrics shows io.micrometer.*", "it is a binder of Micrometer",
+            "NodeBuilder shows io.opentelemetry.api.OpenTelemetry",
+                    "it takes the program's instance, as instrumented libraries do",
             "QuorateCluster shows org.junit.jupiter.api.extension.*", "it is an extension of JUnit",
             "(QuorateStateMachine|Answer) shows org.apache.ratis.*", "it is for programs that run Ratis themselves",
             "ClientConfig shows org.apache.ratis.grpc.GrpcTlsConfig", "it takes certificates from key managers, too");
@@ -121,7 +123,7 @@ class ApiMarksTest {
                 .isEmpty();
     }
 
-    /** Tables are an application like a user's, except that they offer the node inspections and messages between shards. */
+    /** Tables are an application like a user's, except that they offer the node inspections and messages between shards, and pass traces on. */
     @ArchTest
     static void tablesReachTheNodeOnlyThroughTheStableApiAndTwoHooks(JavaClasses classes) {
         assertThat(classes.stream()
@@ -142,7 +144,8 @@ class ApiMarksTest {
                         "QueryWatch",
                         "RequestObserver",
                         "SealsCursors",
-                        "StoredText");
+                        "StoredText",
+                        "Tracing");
     }
 
     /** In a subclass, an inherited member type hides the user's own type of that name, and any imported one. */

@@ -17,6 +17,7 @@ import io.quorate.server.support.LogLevel;
 import io.quorate.server.tls.TlsException;
 import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.client.net.NodeAddress;
+import io.quorate.statemachine.client.trace.CallSettings;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.cluster.ship.ShipSeal;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -125,6 +126,8 @@ public final class ConfigFile {
                 "promoteStandbysAfter", DurationText.within(DaemonConfig.LEAST_SILENCE, DaemonConfig.MOST_SILENCE));
         Duration drain = root.optional("drain", DurationText.within(DaemonConfig.LEAST_DRAIN, DaemonConfig.MOST_DRAIN))
                 .orElse(DaemonConfig.DEFAULT_DRAIN);
+        Duration slowCall = root.optional("slowCall", DurationText.within(Duration.ofMillis(1), Duration.ofHours(1)))
+                .orElse(CallSettings.DEFAULT.slow());
         Duration sendDelay = root.optional("sendDelay", DurationText.within(Duration.ZERO, preset.mostSendDelay()))
                 .orElse(preset.sendDelay());
         boolean frames = root.flag("frames", true);
@@ -172,6 +175,7 @@ public final class ConfigFile {
                 metrics,
                 log,
                 drain,
+                slowCall,
                 sendDelay,
                 frames,
                 membership,

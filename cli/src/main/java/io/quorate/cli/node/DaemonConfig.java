@@ -48,6 +48,7 @@ import java.util.Optional;
  * @param metrics how much {@code /metrics} shows of each replica
  * @param log the level and format of its log
  * @param drain for how long a stop may hand over what the node leads, 1 ms to 1 h
+ * @param slowCall how long a call of tables takes before it is kept and logged as slow
  * @param sendDelay as {@link io.quorate.statemachine.raft.RatisSettings#sendDelay}
  * @param frames as {@link io.quorate.statemachine.raft.RatisSettings#frames}
  * @param membership timings of the membership protocol
@@ -83,6 +84,7 @@ public record DaemonConfig(
         MetricsLevel metrics,
         LogSettings log,
         Duration drain,
+        Duration slowCall,
         Duration sendDelay,
         boolean frames,
         MembershipPreset membership,

@@ -21,6 +21,7 @@ import io.quorate.statemachine.rocksdb.NativeLibrary;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.wal.io.Cleanup;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -36,9 +37,11 @@ public final class NodeDaemon implements AutoCloseable {
     private final DaemonConfig config;
     private final QuorateServer server;
     private final ApplicationJars jars;
+    private final Closeable traces;
     private final Optional<ExecutorService> accessWatch;
 
-    private NodeDaemon(DaemonConfig config, QuorateServer server, ApplicationJars jars) {
+    private NodeDaemon(DaemonConfig config, QuorateServer server, ApplicationJars jars, Closeable traces) {
+        this.traces = traces;
         this.config = config;
         this.server = server;
         this.jars = jars;
@@ -110,14 +113,24 @@ public final class NodeDaemon implements AutoCloseable {
             throws IOException {
         NodeBuilder node = nodeBuilder(config, withLedger(jars.catalog()));
         NodeModules.periods(node, periods);
-        QuorateServer server = further.apply(serverBuilder(config, node)).start();
+        Closeable traces = TraceExport.attachIfConfigured(node, System.getenv());
+        try {
+            return attach(config, further.apply(serverBuilder(config, node)).start(), jars, traces);
+        } catch (Exception | Error e) {
+            Cleanup.after(e, traces);
+            throw e;
+        }
+    }
+
+    private static NodeDaemon attach(DaemonConfig config, QuorateServer server, ApplicationJars jars, Closeable traces)
+            throws IOException {
         try {
             NodeModules.attach(server.node(), new DaemonSupport(SettingsInForce.lines(config), LogSetup.nodeLog()));
             NodeOutputs.attach(server, config.dataDirectory());
             if (config.servesAnybody()) {
                 log.warn("[{}] {}", config.node(), config.openPortWarning());
             }
-            return new NodeDaemon(config, server, jars);
+            return new NodeDaemon(config, server, jars, traces);
         } catch (RuntimeException | Error e) {
             Cleanup.after(e, server::close);
             throw e;
@@ -159,6 +172,7 @@ public final class NodeDaemon implements AutoCloseable {
                 .diskReserveBytes(config.diskReserveBytes())
                 .shipping(shipping(config))
                 .membership(config.membership())
+                .slowCall(config.slowCall())
                 .seeds(config.seeds());
         config.bootstrap().ifPresent(plan -> {
             node.bootstrap(plan.peers());
@@ -203,7 +217,8 @@ public final class NodeDaemon implements AutoCloseable {
     @Override
     public void close() throws IOException {
         accessWatch.ifPresent(ExecutorService::shutdown);
-        try (jars) {
+        try (jars;
+                traces) {
             server.close();
         }
     }

@@ -79,6 +79,7 @@ public final class SettingsInForce {
         put("frames", config.frames());
         put("sendDelay", DurationText.format(config.sendDelay()));
         put("drain", DurationText.format(config.drain()));
+        put("slowCall", DurationText.format(config.slowCall()));
         put("promoteStandbysAfter", config.promoteStandbysAfter().map(DurationText::format));
         put("limits.entrySize", SizeText.format(config.limits().entryBytes()));
         put("limits.queueEntries", config.limits().queueEntries());

@@ -133,7 +133,11 @@ public final class ApplicationJars implements Closeable {
     private URLClassLoader open(List<Path> files) throws IOException {
         JarCopies jars = JarCopies.of(files);
         copies.add(jars);
-        URLClassLoader loader = new URLClassLoader(jars.urls(), Application.class.getClassLoader());
+        ClassLoader parent = Application.class.getClassLoader();
+        try (URLClassLoader alone = new URLClassLoader(jars.urls(), null)) {
+            parent = alone.findResource(WithoutOpenTelemetry.MARK) == null ? parent : new WithoutOpenTelemetry(parent);
+        }
+        URLClassLoader loader = new URLClassLoader(jars.urls(), parent);
         loaders.add(loader);
         return loader;
     }

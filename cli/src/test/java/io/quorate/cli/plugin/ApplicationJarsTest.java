@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.api.trace.Span;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import java.io.IOException;
 import java.io.InputStream;
@@ -68,6 +70,27 @@ class ApplicationJarsTest {
         }
         assertRefused(jar, "needs the class Notes$Library");
         assertRefused(library, "provides no application", JarFiles.SERVICE_FILE);
+    }
+
+    @Test
+    void anApplicationWithItsOwnOpenTelemetryGetsNoPartOfTheNodes() throws Exception {
+        Path api = Path.of(OpenTelemetry.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        try (ApplicationJars jars = load(samples.providing(jar, "Notes"))) {
+            assertThat(loaderOf(jars, "notes").loadClass(Span.class.getName())).isSameAs(Span.class);
+        }
+        Files.copy(api, directory.resolve("own-telemetry.jar"));
+
+        try (ApplicationJars jars = load(directory)) {
+            ClassLoader loader = loaderOf(jars, "notes");
+            assertThat(loader.loadClass(OpenTelemetry.class.getName()).getClassLoader())
+                    .isSameAs(loader);
+            assertThat(loader.resources("META-INF/services/io.opentelemetry.sdk.common.export.HttpSenderProvider"))
+                    .isEmpty();
+        }
     }
 
     private static ClassLoader loaderOf(ApplicationJars jars, String application) {

@@ -183,7 +183,7 @@ final class CallApi {
     }
 
     private static CompletableFuture<HttpReply> append(JsonCall request, ShardTarget shard, HttpCall call) {
-        return request.append(shard.onlyThisGroup().writer(), DataOptions.concern(shard, call))
+        return request.append(shard.onlyThisGroup().writer().tagged(call.tag()), DataOptions.concern(shard, call))
                 .thenCompose(outcome -> convert(
                         outcome instanceof AppendOutcome.Committed done
                                 ? done.result().value()
@@ -204,14 +204,18 @@ final class CallApi {
 
     private static CompletableFuture<HttpReply> ask(JsonCall request, ShardTarget shard, HttpCall call) {
         ReadConsistency consistency = DataOptions.consistency(shard, call);
-        return reply(request, request.query(shard.client(), consistency, DataOptions.preference(consistency)), call);
+        return reply(
+                request,
+                request.query(shard.client().tagged(call.tag()), consistency, DataOptions.preference(consistency)),
+                call);
     }
 
     /** Only linearizable reads see each row once during a split, so the parameters are checked and then exceeded. */
     private static CompletableFuture<HttpReply> askAll(JsonCall request, RoutedCall routed, HttpCall call) {
         CompletableFuture<List<Bytes>> results = routed.readAll(shard -> {
             DataOptions.consistency(shard, call);
-            return request.query(shard.client(), ReadConsistency.LINEARIZABLE, ReadPreference.PRIMARY);
+            return request.query(
+                    shard.client().tagged(call.tag()), ReadConsistency.LINEARIZABLE, ReadPreference.PRIMARY);
         });
         return reply(request, results.thenComposeAsync(request::merge, call.executor()), call);
     }

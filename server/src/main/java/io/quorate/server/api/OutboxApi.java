@@ -48,6 +48,7 @@ final class OutboxApi {
             String revision,
             int position,
             int attempt,
+            String traceparent,
             @JsonRawValue String value,
             String receipt) {}
 
@@ -141,6 +142,7 @@ final class OutboxApi {
                 Long.toString(key.revision()),
                 key.position(),
                 event.attempt(),
+                event.traceparent().orElse(null),
                 event.value(),
                 event.receipt());
     }

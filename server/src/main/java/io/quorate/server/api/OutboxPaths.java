@@ -108,7 +108,10 @@ record OutboxPaths(String base, JsonSchemas schemas, Map<String, Parameter> para
                         "attempt",
                         JsonSchemas.type("integer")
                                 .format("int32")
-                                .description("1 at first, and one more after each failure or expired lease."));
+                                .description("1 at first, and one more after each failure or expired lease."))
+                .addProperty(
+                        "traceparent",
+                        JsonSchemas.type("string").description("Present if a traced call has caused the event."));
         Schema events = JsonSchemas.array(schemas.component(outbox.name() + " Event", event));
         return schemas.component(
                 outbox.name() + " Batch", required(JsonSchemas.type("object").addProperty("events", events)));

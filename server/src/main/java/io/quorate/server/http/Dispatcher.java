@@ -3,7 +3,11 @@ package io.quorate.server.http;
 import io.quorate.server.users.HttpCallers;
 import io.quorate.statemachine.access.StoredText;
 import io.quorate.statemachine.client.concurrent.Completions;
+import io.quorate.statemachine.client.trace.CallLog;
+import io.quorate.statemachine.client.trace.Stage;
+import io.quorate.statemachine.client.trace.Tracing;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.resource.HeapShares;
 import java.io.EOFException;
 import java.io.IOException;
@@ -17,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
@@ -53,12 +58,14 @@ final class Dispatcher {
     private final Http2Budget http2;
     private final Map<Lane, LaneLimiter> limiters = new EnumMap<>(Lane.class);
     private final Map<Lane, LaneQueues> queues = new EnumMap<>(Lane.class);
+    private volatile Supplier<Optional<CallLog>> calls = Optional::empty;
 
     /** The state of one request, which passes from thread to thread. */
     private static final class Exchange {
         final Request request;
         final Response response;
         final long startNanos = System.nanoTime();
+        final long id = Tracing.newId();
         /** Run when the action and the response have both ended, even if the client left earlier. */
         final List<Runnable> releases = new ArrayList<>();
 
@@ -68,6 +75,8 @@ final class Dispatcher {
         Optional<HttpProblem> overload = Optional.empty();
         Optional<HttpRoute> route = Optional.empty();
         Optional<HttpCall> call = Optional.empty();
+        Optional<PortCall> reported = Optional.empty();
+        Optional<HttpProblem> problem = Optional.empty();
 
         Exchange(Request request, Response response) {
             this.request = request;
@@ -106,6 +115,10 @@ final class Dispatcher {
                 queues.put(lane, new LaneQueues(lane, heap));
             }
         }
+    }
+
+    void reportCallsTo(Supplier<Optional<CallLog>> log) {
+        calls = log;
     }
 
     void handle(Request request, Response response, Callback callback) {
@@ -161,6 +174,7 @@ final class Dispatcher {
 
     private static HttpReply refusal(Exchange exchange, HttpProblem whole) {
         HttpProblem problem = exchange.call.map(call -> call.shown(whole)).orElse(whole);
+        exchange.problem = Optional.of(problem);
         // An error that Jetty finds itself has no route.
         if (exchange.route.map(route -> route.lane() == Lane.STREAMS).orElseGet(() -> !exchange.changes())) {
             HttpFields headers = exchange.request.getHeaders();
@@ -170,7 +184,7 @@ final class Dispatcher {
                         .with("X-Accel-Buffering", "no");
             }
         }
-        return problem.reply(exchange.changes());
+        return problem.reply(exchange.changes(), Optional.of(CallTag.text(exchange.id)));
     }
 
     private CompletableFuture<HttpReply> route(Exchange exchange) {
@@ -193,8 +207,7 @@ final class Dispatcher {
                 boolean crossOrigin = guard.isFromListedOrigin(request);
                 return HttpCall.senderOf(request, crossOrigin, callers).thenCompose(sender -> {
                     exchange.call = Optional.of(new HttpCall(request, route, variables.get(), sender, guard, answers));
-                    guard.check(exchange.call.get(), crossOrigin);
-                    return serve(exchange, exchange.call.get());
+                    return checkAndServe(exchange, exchange.call.get(), crossOrigin);
                 });
             }
         }
@@ -213,6 +226,15 @@ final class Dispatcher {
         HttpProblem problem =
                 new HttpProblem(405, "METHOD_NOT_ALLOWED", path + " takes " + methods + ", not " + method);
         return CompletableFuture.completedFuture(problem(exchange, problem).with("Allow", methods));
+    }
+
+    private CompletableFuture<HttpReply> checkAndServe(Exchange exchange, HttpCall call, boolean crossOrigin) {
+        if (PortCall.isOne(call.route())) {
+            exchange.reported = calls.get().map(log -> PortCall.arrived(call, exchange.id, exchange.startNanos, log));
+        }
+        guard.check(call, crossOrigin);
+        exchange.reported.ifPresent(PortCall::authorized);
+        return serve(exchange, call);
     }
 
     private static boolean isPreflight(Request request) {
@@ -234,8 +256,10 @@ final class Dispatcher {
         boolean confirms = lane == Lane.ADMIN && !RequestGuard.actsAsOperator(call);
         CompletableFuture<Void> received = admitAndRead(exchange, call, confirms ? Lane.CONFIRMATIONS : lane);
         // A writer only confirms slots, and could flood the audit log with that.
-        Function<Void, CompletableFuture<HttpReply>> action =
-                ready -> lane == Lane.ADMIN && !confirms ? audited(exchange.request, call) : answer(call);
+        Function<Void, CompletableFuture<HttpReply>> action = ready -> {
+            exchange.reported.ifPresent(it -> it.times().enter(Stage.SHARD, System.nanoTime()));
+            return lane == Lane.ADMIN && !confirms ? audited(exchange.request, call) : answer(call);
+        };
         return received.thenCompose(
                         ready -> call.route().blocks() || call.body().length() > LARGE_BYTES
                                 ? received.thenComposeAsync(action, call.executor())
@@ -383,7 +407,10 @@ final class Dispatcher {
     }
 
     private CompletableFuture<Void> send(Exchange exchange, HttpReply reply, boolean close) {
-        metrics.answered(exchange.route, reply.status(), System.nanoTime() - exchange.startNanos);
+        long now = System.nanoTime();
+        metrics.answered(exchange.route, reply.status(), now - exchange.startNanos);
+        exchange.reported.ifPresent(call -> call.answered(exchange.problem, now));
+        exchange.response.getHeaders().put(PortCall.ID_HEADER, CallTag.text(exchange.id));
         Request request = exchange.request;
         ResponseWriter writer = new ResponseWriter(request, exchange.response, reply, close);
         if (reply.producer().isEmpty()) {

@@ -24,7 +24,7 @@ public final class EventText {
 
     public static String problem(String event, HttpProblem problem) {
         return "event: " + event + "\ndata: "
-                + oneLine(problem.reply(false).body().utf8()) + "\n";
+                + oneLine(problem.reply(false, Optional.empty()).body().utf8()) + "\n";
     }
 
     /** Returns an event without a name, which an {@code EventSource} passes to {@code onmessage}. */

@@ -7,6 +7,7 @@ import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.cluster.protocol.Credential;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,6 +51,7 @@ public final class HttpCall {
     private final List<String> repeats = new ArrayList<>(0);
 
     private Bytes body = Bytes.EMPTY;
+    private CallTag tag = CallTag.NONE;
 
     /** @param sender gives the sender's identity at each moment */
     HttpCall(
@@ -217,6 +219,20 @@ public final class HttpCall {
             }
             return Long.parseLong(text);
         });
+    }
+
+    /** Returns the id and the trace with which a command or a query of tables goes to its shard. */
+    public CallTag tag() {
+        return tag;
+    }
+
+    void tag(CallTag ofCall) {
+        tag = ofCall;
+    }
+
+    /** Returns a variable of the path, still percent-encoded. */
+    String asSent(String variable) {
+        return parameters.getOrDefault(variable, "");
     }
 
     public Bytes body() {

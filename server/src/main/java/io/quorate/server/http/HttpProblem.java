@@ -4,6 +4,7 @@ import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.access.Disclosure;
 import io.quorate.statemachine.access.StoredText;
 import io.quorate.wal.log.Bytes;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpStatus;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -91,7 +92,7 @@ public final class HttpProblem extends RuntimeException {
     }
 
     /** @param change whether the request asked for a change, and so has an outcome */
-    HttpReply reply(boolean change) {
+    HttpReply reply(boolean change, Optional<String> callId) {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("title", HttpStatus.getMessage(status))
@@ -102,6 +103,7 @@ public final class HttpProblem extends RuntimeException {
         if (change) {
             json.put("outcome", indeterminate ? "indeterminate" : "rejected");
         }
+        callId.ifPresent(id -> json.put("callId", id));
         HttpReply reply = HttpReply.of(status, "application/problem+json", Bytes.utf8(json + "\n"));
         return switch (status) {
             case 401 -> reply.with("WWW-Authenticate", "Bearer realm=\"quorate\"");

@@ -97,12 +97,15 @@ public final class ListedOrigins {
                 "Content-Type",
                 HttpRoute.IDEMPOTENCY_KEY,
                 EventText.LAST_EVENT_ID,
+                PortCall.TRACE_HEADER,
+                "tracestate",
                 "If-Match",
                 "If-None-Match"));
         cors.setExposedHeaders(Set.of(
                 "Retry-After",
                 "WWW-Authenticate",
                 "ETag",
+                PortCall.ID_HEADER,
                 "Quorate-Lsn",
                 "Quorate-Missing",
                 "Quorate-Siblings",

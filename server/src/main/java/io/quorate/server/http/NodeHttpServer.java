@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.quorate.server.tls.TlsMaterial;
 import io.quorate.server.users.HttpCallers;
 import io.quorate.statemachine.access.AccessControl;
+import io.quorate.statemachine.client.trace.CallLog;
 import io.quorate.statemachine.raft.TlsFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -159,6 +160,11 @@ public final class NodeHttpServer implements AutoCloseable {
                 accepted,
                 dispatcher,
                 callers);
+    }
+
+    /** Begins to report the commands and queries of tables. The log is empty while the node is in no cluster. */
+    public void reportCallsTo(Supplier<Optional<CallLog>> calls) {
+        dispatcher.reportCallsTo(calls);
     }
 
     /** Begins to accept the users of the policy's issuers, and keeps copies of their keys in a directory. */

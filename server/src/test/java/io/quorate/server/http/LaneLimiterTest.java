@@ -3,6 +3,7 @@ package io.quorate.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -16,8 +17,8 @@ class LaneLimiterTest {
             limiter.enter(caller);
         }
         assertThatThrownBy(() -> limiter.enter(caller)).isInstanceOfSatisfying(HttpProblem.class, problem -> {
-            assertThat(problem.reply(true).status()).isEqualTo(429);
-            assertThat(problem.reply(true).headers()).containsEntry("Retry-After", "1");
+            assertThat(problem.reply(true, Optional.empty()).status()).isEqualTo(429);
+            assertThat(problem.reply(true, Optional.empty()).headers()).containsEntry("Retry-After", "1");
         });
     }
 

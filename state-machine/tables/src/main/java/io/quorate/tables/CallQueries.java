@@ -13,6 +13,7 @@ import io.quorate.tables.wire.CallQuery.Operation;
 import io.quorate.tables.wire.CallQuery.Preparation;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.EncodedCall;
+import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.OmittedFields;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.RoutingKeys;
@@ -132,8 +133,11 @@ final class CallQueries {
         Bytes command = EncodedCall.decode(sent)
                 .flatMap(call -> requestOf(schema, schema.layout(versions.applyVersion()), call, Kind.COMMAND))
                 .orElse(sent);
-        return versions.featureLevel() >= VersionSupport.SAFE_DEFAULTS || command.startsWith(Reserved.MARK)
-                ? command
+        if (versions.featureLevel() >= VersionSupport.SAFE_DEFAULTS) {
+            return command;
+        }
+        return command.startsWith(Reserved.MARK)
+                ? Messages.withoutTraces(command)
                 : OmittedFields.split(command).command();
     }
 

@@ -1,11 +1,13 @@
 package io.quorate.tables;
 
+import io.quorate.statemachine.app.RequestObserver.MessageRun;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.tables.keys.Revisions;
 import io.quorate.tables.messages.MessageReceiver;
 import io.quorate.tables.wire.RefusalText;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.TraceParent;
 import io.quorate.wal.log.VersionSupport;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -18,6 +20,9 @@ final class CommandContext {
 
     final boolean ofMessage;
     final Erasures erasures = new Erasures();
+    /** The span that the command's messages, timers and events continue. It comes from the entry, so all replicas have the same. */
+    Optional<TraceParent> trace;
+
     private long revision;
     private RandomGenerator random;
     private Refusal passing;
@@ -27,6 +32,7 @@ final class CommandContext {
         this.entry = entry;
         this.request = request;
         this.ofMessage = ofMessage;
+        this.trace = entry.record().trace();
     }
 
     static CommandContext of(LogEntry entry, String request) {
@@ -47,6 +53,15 @@ final class CommandContext {
                                 entry.record())
                         .random();
         return context;
+    }
+
+    MessageRun messageRun(String name, long beganNanos, long endedNanos, Optional<String> refusal) {
+        return new MessageRun(name, trace, revision, beganNanos, endedNanos, refusal);
+    }
+
+    /** Returns the trace to store with a message or a timer. */
+    Optional<TraceParent> nextHop() {
+        return trace.flatMap(TraceParent::nextHop);
     }
 
     Caller caller(int featureLevel) {

@@ -3,6 +3,7 @@ package io.quorate.tables;
 import io.quorate.tables.wire.EventKey;
 import io.quorate.topology.api.Stable;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * An event from an {@link Outbox}, with what a receiver needs to recognize a repeat. Either remember each {@link #id}, or remember the highest
@@ -16,12 +17,14 @@ import java.util.Objects;
  *     has sent again keeps its id, and gets a new revision and position
  * @param attempt 1 at first, and one more after each failure or expired lease
  * @param <E> the event's record
+ * @param traceparent present if a traced call has caused it. A receiver of single events runs with that span as the current one
  */
 @Stable
-public record Event<E>(String key, long revision, int position, E value, String id, int attempt) {
+public record Event<E>(
+        String key, long revision, int position, E value, String id, int attempt, Optional<String> traceparent) {
     /** Makes the first attempt of an event, for example to test a receiver. */
     public Event(String key, long revision, int position, E value) {
-        this(key, revision, position, value, new EventKey(key, revision, position).id(), 1);
+        this(key, revision, position, value, new EventKey(key, revision, position).id(), 1, Optional.empty());
     }
 
     @Override

@@ -2,11 +2,15 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.RequestObserver;
 import io.quorate.statemachine.app.RequestObserver.Source;
+import io.quorate.statemachine.client.wire.CallerQuery;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.wire.EncodedCall;
+import io.quorate.tables.wire.RefusalText;
 import io.quorate.tables.wire.Reserved;
+import io.quorate.tables.wire.TracedQuery;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -15,18 +19,25 @@ import java.util.function.Supplier;
 final class HandlerTimes {
     private static final String WITHOUT_CODE = "refused";
 
+    /** A batch may have thousands of messages, so an untraced one that succeeds is reported only if its handler has taken this long. */
+    private static final long NOTABLE_NANOS = 1_000_000;
+
     private volatile Optional<RequestObserver> observer = Optional.empty();
 
     void reportTo(RequestObserver added) {
         observer = Optional.of(added);
     }
 
-    Bytes run(Handler<?, ?> handler, Source source, Supplier<Bytes> call) {
+    /** @param context empty for a query, whose stages the replica times itself */
+    Bytes run(Handler<?, ?> handler, Source source, Optional<CommandContext> context, Supplier<Bytes> call) {
         Optional<RequestObserver> listening = observer;
         if (listening.isEmpty()) {
             return call.get();
         }
         long began = System.nanoTime();
+        CallTag tag =
+                context.isEmpty() ? CallTag.NONE : context.get().entry.record().tag();
+        listening.get().entered(tag, began);
         Optional<String> code = Optional.of(Refusal.HANDLER_FAILED);
         try {
             Bytes result = call.get();
@@ -36,13 +47,30 @@ final class HandlerTimes {
             code = Optional.of(refusal.code().orElse(WITHOUT_CODE));
             throw refusal;
         } finally {
-            listening.get().handled(handler.type().getSimpleName(), source, System.nanoTime() - began, code);
+            long ended = System.nanoTime();
+            String name = handler.type().getSimpleName();
+            listening.get().handled(name, source, ended - began, code);
+            if (source != Source.MESSAGE) {
+                listening.get().left(tag, ended);
+            } else if (context.get().trace.isPresent() || code.isPresent() || ended - began >= NOTABLE_NANOS) {
+                listening.get().ran(tag, context.get().messageRun(name, began, ended, code));
+            }
         }
     }
 
     void delivered(Handler<?, ?> handler, long ageMillis) {
         observer.ifPresent(listening -> listening.finished(
                 handler.type().getSimpleName(), Source.MESSAGE, TimeUnit.MILLISECONDS.toNanos(Math.max(0, ageMillis))));
+    }
+
+    /** The answer to a watch's read begins as a refusal does. */
+    static Optional<String> codeOf(Optional<Bytes> query, Bytes answer) {
+        Optional<Bytes> refusal = query.isEmpty()
+                ? Optional.of(answer)
+                : QueryAnswers.refusalIn(answer)
+                        .filter(_ -> TracedQuery.decode(CallerQuery.anonymous(query.get()))
+                                .isEmpty());
+        return refusal.map(text -> RefusalText.decode(text.utf8()).code().orElse(WITHOUT_CODE));
     }
 
     static Optional<String> nameOf(Layout layout, Bytes request) {

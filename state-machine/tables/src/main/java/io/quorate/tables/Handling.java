@@ -1,5 +1,6 @@
 package io.quorate.tables;
 
+import io.quorate.statemachine.client.trace.Tracing;
 import io.quorate.tables.consumer.LeaseCommands;
 import io.quorate.tables.consumer.LeasedEvents;
 import io.quorate.tables.consumer.LeasedEvents.Item;
@@ -10,6 +11,7 @@ import io.quorate.tables.wire.OutboxRequests.OnLease;
 import io.quorate.tables.wire.OutboxRequests.Settle;
 import io.quorate.tables.wire.OutboxRequests.Verdict;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.TraceParent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -111,7 +113,10 @@ final class Handling<E extends Record> {
     /** Returns what the receiver, or the decoding of an event, has thrown. */
     private Optional<Throwable> pass(List<Item> items) {
         try {
-            delivery.receiver.code().accept(items.stream().map(this::event).toList());
+            List<Event<E>> events = items.stream().map(this::event).toList();
+            Tracing.continuing(
+                    events.size() == 1 ? events.getFirst().traceparent().flatMap(TraceParent::parse) : Optional.empty(),
+                    () -> delivery.receiver.code().accept(events));
             return Optional.empty();
         } catch (Exception | Error e) { // A receiver in another JVM language can throw checked exceptions.
             return Optional.of(e);
@@ -121,7 +126,14 @@ final class Handling<E extends Record> {
     private Event<E> event(Item item) {
         EventKey key = item.key();
         E value = delivery.decoder.apply(item.stored().value());
-        return new Event<>(key.key(), key.revision(), key.position(), value, item.id(), item.attempt());
+        return new Event<>(
+                key.key(),
+                key.revision(),
+                key.position(),
+                value,
+                item.id(),
+                item.attempt(),
+                item.stored().header().traceparent());
     }
 
     /** Returns the number of events that the receiver has accepted or failed at. */

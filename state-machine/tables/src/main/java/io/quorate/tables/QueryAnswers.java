@@ -5,6 +5,7 @@ import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.keys.StoreKeys;
 import io.quorate.wal.log.Bytes;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** The answer to an application's query is a tuple: true and the result's elements, or false and the bytes of a refusal's text. */
@@ -28,18 +29,26 @@ final class QueryAnswers {
 
     /** Replaces the text of a refusal. It returns any other bytes as they are, also the answers to reserved queries and to waits. */
     static Bytes withRefusal(Bytes answer, UnaryOperator<Bytes> replace) {
+        return refusalIn(answer)
+                .map(text -> new TupleWriter()
+                        .raw(REFUSED)
+                        .bytes(replace.apply(text))
+                        .toBytes())
+                .orElse(answer);
+    }
+
+    static Optional<Bytes> refusalIn(Bytes answer) {
         if (!answer.startsWith(REFUSED)) {
-            return answer;
+            return Optional.empty();
         }
         TupleReader in = new TupleReader(StoreKeys.tail(answer, REFUSED.length()));
-        Bytes text;
         try {
-            text = in.bytes();
+            Bytes text = in.bytes();
             in.end();
+            return Optional.of(text);
         } catch (CodecException noRefusal) {
-            return answer;
+            return Optional.empty();
         }
-        return new TupleWriter().raw(REFUSED).bytes(replace.apply(text)).toBytes();
     }
 
     /** @throws Refusal if the answer is one */

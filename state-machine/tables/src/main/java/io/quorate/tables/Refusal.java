@@ -53,6 +53,9 @@ public final class Refusal extends RuntimeException {
 
     private final boolean fromLibrary;
 
+    /** Null if there is none. */
+    private String callId;
+
     public Refusal(String reason) {
         this(null, reason, false);
     }
@@ -98,5 +101,16 @@ public final class Refusal extends RuntimeException {
     /** Returns the message of a failure or, if a record's constructor has caused it with a refusal, that of the refusal. */
     static String reasonOf(RuntimeException failure) {
         return failure.getCause() instanceof Refusal refusal ? refusal.getMessage() : failure.getMessage();
+    }
+
+    /** Returns the id by which {@code quorate tables requests --id} finds the call, if a {@code TableClient} has thrown this. */
+    public Optional<String> callId() {
+        return Optional.ofNullable(callId);
+    }
+
+    Refusal ofCall(String id) {
+        Refusal copy = new Refusal(code, getMessage(), fromLibrary);
+        copy.callId = id;
+        return copy;
     }
 }

@@ -1,5 +1,7 @@
 package io.quorate.tables;
 
+import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.wire.OmittedFields;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
@@ -50,5 +52,16 @@ final class RowKeys {
                     "rowKeys() has returned a " + key.getClass().getSimpleName() + ", which is the key of no table");
         }
         return tables;
+    }
+
+    /** Returns the keys of the rows that a command names, and none if it is malformed. */
+    static List<Bytes> rowsOf(Schema schema, Bytes command) {
+        TupleReader in = OmittedFields.readerOf(command);
+        try {
+            Handler<?, ?> handler = schema.newest().command(in.string());
+            return handler.namesRows() ? schema.rowKeys().storeKeys(handler.decode(in)) : List.of();
+        } catch (IllegalArgumentException malformed) {
+            return List.of();
+        }
     }
 }

@@ -13,6 +13,7 @@ import io.quorate.tables.consumer.LeaseCommands;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.ReadConsistency;
 import java.time.Duration;
 import java.util.Collection;
@@ -68,9 +69,10 @@ interface Shards {
     }
 
     CompletableFuture<Collection<QueryResult>> queryAll(
-            Bytes query, ReadConsistency consistency, ReadPreference preference);
+            Bytes query, ReadConsistency consistency, ReadPreference preference, CallTag tag);
 
-    Collection<QueryResult> queryAllAndWait(Bytes query, ReadConsistency consistency, ReadPreference preference);
+    Collection<QueryResult> queryAllAndWait(
+            Bytes query, ReadConsistency consistency, ReadPreference preference, CallTag tag);
 
     /** Decodes a command's result, or throws what {@link TableClient#call(Request)} describes. */
     static <R> R result(ShardClient shard, AppendOutcome outcome, Codec<R> results) {
@@ -123,14 +125,14 @@ interface Shards {
 
         @Override
         public CompletableFuture<Collection<QueryResult>> queryAll(
-                Bytes query, ReadConsistency consistency, ReadPreference preference) {
-            return shard.query(query, consistency, preference).thenApply(List::of);
+                Bytes query, ReadConsistency consistency, ReadPreference preference, CallTag tag) {
+            return shard.tagged(tag).query(query, consistency, preference).thenApply(List::of);
         }
 
         @Override
         public Collection<QueryResult> queryAllAndWait(
-                Bytes query, ReadConsistency consistency, ReadPreference preference) {
-            return List.of(shard.queryAndWait(query, consistency, preference));
+                Bytes query, ReadConsistency consistency, ReadPreference preference, CallTag tag) {
+            return List.of(shard.tagged(tag).queryAndWait(query, consistency, preference));
         }
     }
 
@@ -177,14 +179,14 @@ interface Shards {
 
         @Override
         public CompletableFuture<Collection<QueryResult>> queryAll(
-                Bytes query, ReadConsistency consistency, ReadPreference preference) {
-            return router.queryAll(query, preference, timeout()).thenApply(Map::values);
+                Bytes query, ReadConsistency consistency, ReadPreference preference, CallTag tag) {
+            return router.queryAll(query, preference, timeout(), tag).thenApply(Map::values);
         }
 
         @Override
         public Collection<QueryResult> queryAllAndWait(
-                Bytes query, ReadConsistency consistency, ReadPreference preference) {
-            return router.queryAllAndWait(query, preference, timeout()).values();
+                Bytes query, ReadConsistency consistency, ReadPreference preference, CallTag tag) {
+            return router.queryAllAndWait(query, preference, timeout(), tag).values();
         }
 
         private Duration timeout() {

@@ -212,6 +212,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
         return () -> times.run(
                 handler,
                 source,
+                Optional.of(context),
                 () -> run(
                         layout, handler, request, context, transaction, unnamedKeys.useBy(handler, command, request)));
     }
@@ -236,11 +237,13 @@ public class TableApplication implements Application, Inspectable, MessageSender
         }
         CommandContext context =
                 CommandContext.ofMessage(entry, handler.name(), revision, random, transaction.featureLevel());
+        context.trace = sent.traceParent();
         transaction.keepChanges();
         try {
             times.run(
                     handler,
                     Source.MESSAGE,
+                    Optional.of(context),
                     () -> run(
                             layout,
                             handler,
@@ -418,6 +421,12 @@ public class TableApplication implements Application, Inspectable, MessageSender
         return HandlerTimes.nameOf(schema.newest(), CallerQuery.anonymous(request));
     }
 
+    @Internal
+    @Override
+    public final Optional<String> refusalCode(Optional<Bytes> query, Bytes answer) {
+        return HandlerTimes.codeOf(query, answer);
+    }
+
     @Override
     public final Bytes query(Bytes named, StateView view) {
         return queries.answer(CallerQuery.anonymous(named), Caller.client(CallerQuery.callerOf(named), true), view);
@@ -428,23 +437,13 @@ public class TableApplication implements Application, Inspectable, MessageSender
         try {
             if (Messages.decode(command).orElse(null) instanceof Messages.Deliver batch) {
                 return batch.messages().stream()
-                        .flatMap(message -> rowsOf(message.request()).stream())
+                        .flatMap(message -> RowKeys.rowsOf(schema, message.request()).stream())
                         .toList();
             }
         } catch (IllegalArgumentException malformed) {
             return List.of();
         }
-        return command.startsWith(Reserved.MARK) ? List.of() : rowsOf(command);
-    }
-
-    private List<Bytes> rowsOf(Bytes command) {
-        TupleReader in = OmittedFields.readerOf(command);
-        try {
-            Handler<?, ?> handler = schema.newest().command(in.string());
-            return handler.namesRows() ? schema.rowKeys().storeKeys(handler.decode(in)) : List.of();
-        } catch (IllegalArgumentException malformed) {
-            return List.of();
-        }
+        return command.startsWith(Reserved.MARK) ? List.of() : RowKeys.rowsOf(schema, command);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.client.TypedShard;
+import io.quorate.statemachine.client.trace.Tracing;
 import io.quorate.statemachine.client.watch.QueryWatch;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.Router;
@@ -20,6 +21,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.ReadConsistency;
@@ -151,13 +153,17 @@ public final class TableClient {
      */
     public <R> R call(Request<R> request) {
         Call<R> call = prepare(request);
-        if (call.handler.kind() == Kind.QUERY_ALL) {
-            return call.merge().await(shards.queryAllAndWait(call.query(), consistency, preference));
+        try {
+            if (call.handler.kind() == Kind.QUERY_ALL) {
+                return call.merge().await(shards.queryAllAndWait(call.query(), consistency, preference, call.tag));
+            }
+            ShardClient shard = call.shard();
+            return call.handler.kind() == Kind.QUERY
+                    ? call.answer(shard.queryAndWait(call.query(), consistency, preference))
+                    : call.appendAndWait(shard);
+        } catch (RuntimeException e) {
+            throw CallIds.added(e, call.tag);
         }
-        ShardClient shard = call.shard();
-        return call.handler.kind() == Kind.QUERY
-                ? call.answer(shard.queryAndWait(call.query(), consistency, preference))
-                : call.appendAndWait(shard);
     }
 
     /**
@@ -168,7 +174,11 @@ public final class TableClient {
      */
     public <R> R call(Request<R> command, IdempotencyKey key) {
         Call<R> call = prepareCommand(command);
-        return call.appendAndWait(call.shard().idempotent(key));
+        try {
+            return call.appendAndWait(call.shard().idempotent(key));
+        } catch (RuntimeException e) {
+            throw CallIds.added(e, call.tag);
+        }
     }
 
     /**
@@ -178,11 +188,15 @@ public final class TableClient {
     public <R> CompletableFuture<R> callAsync(Request<R> request) {
         Call<R> call = prepare(request);
         if (call.handler.kind() == Kind.QUERY_ALL) {
-            return shards.queryAll(call.query(), consistency, preference).thenCompose(call.merge()::of);
+            return CallIds.thenApply(
+                    shards.queryAll(call.query(), consistency, preference, call.tag)
+                            .thenCompose(call.merge()::of),
+                    Function.identity(),
+                    call.tag);
         }
         ShardClient shard = call.shard();
         return call.handler.kind() == Kind.QUERY
-                ? shard.query(call.query(), consistency, preference).thenApply(call::answer)
+                ? CallIds.thenApply(shard.query(call.query(), consistency, preference), call::answer, call.tag)
                 : call.append(shard, false);
     }
 
@@ -313,6 +327,7 @@ public final class TableClient {
         final Handler<?, R> handler;
         final Request<R> request;
         final Bytes bytes;
+        final CallTag tag = Tracing.newCall();
 
         /** Empty until they are needed. */
         private List<Bytes> routingKeys = List.of();
@@ -357,7 +372,7 @@ public final class TableClient {
 
         ShardClient shard() {
             ShardClient shard = shards.at(this::routingKeys);
-            return handler.kind().isQuery() ? shard : shard.orderedBy(routingKeys());
+            return (handler.kind().isQuery() ? shard : shard.orderedBy(routingKeys())).tagged(tag);
         }
 
         R appendAndWait(ShardClient shard) {
@@ -365,7 +380,7 @@ public final class TableClient {
         }
 
         CompletableFuture<R> append(ShardClient shard, boolean keyed) {
-            return commands.append(this, shard, keyed).thenApply(outcome -> result(shard, outcome));
+            return CallIds.thenApply(commands.append(this, shard, keyed), outcome -> result(shard, outcome), tag);
         }
 
         /** The codec of an older version leaves out later fields, and another command must not go in this one's place. */
@@ -392,7 +407,7 @@ public final class TableClient {
             if (handler.kind() == Kind.QUERY_ALL && shards instanceof Shards.Routed routed) {
                 return routed.router().readAll(ask).thenCompose(answers -> mergedAnswer(answers.values()));
             }
-            return ask.apply(shard()).thenApply(QueryResult::value);
+            return ask.apply(shards.at(this::routingKeys)).thenApply(QueryResult::value);
         }
 
         private CompletableFuture<Bytes> mergedAnswer(Collection<QueryResult> answers) {

@@ -81,6 +81,7 @@ record TableQueries(
             return QueryAnswers.of(times.run(
                     handler,
                     Source.QUERY,
+                    Optional.empty(),
                     () -> seal.around(() ->
                             handler.run(request, new Reads(layout, view, stored.isEmpty(), keys, caller, seal)))));
         } catch (Refusal refusal) {

@@ -7,6 +7,7 @@ import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.ShardSet;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -41,5 +42,17 @@ record UserRoute(ShardSet route, User user) implements ShardSet {
     @Override
     public Map<ShardId, QueryResult> queryAllAndWait(Bytes query, ReadPreference preference, Duration timeout) {
         return readAllAndWait(shard -> shard.query(query, preference, timeout));
+    }
+
+    @Override
+    public CompletableFuture<Map<ShardId, QueryResult>> queryAll(
+            Bytes query, ReadPreference preference, Duration timeout, CallTag tag) {
+        return readAll(shard -> shard.tagged(tag).query(query, preference, timeout));
+    }
+
+    @Override
+    public Map<ShardId, QueryResult> queryAllAndWait(
+            Bytes query, ReadPreference preference, Duration timeout, CallTag tag) {
+        return readAllAndWait(shard -> shard.tagged(tag).query(query, preference, timeout));
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.statemachine.app.Timers;
 import io.quorate.tables.keys.MustHaltException;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.TraceParent;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -156,6 +157,11 @@ final class WatchedTransaction implements StateTransaction, Timers {
     @Override
     public void schedule(Bytes id, long dueMillis, Bytes command, Bytes routingKey) {
         run(() -> store.timers().schedule(id, dueMillis, command, routingKey));
+    }
+
+    @Override
+    public void schedule(Bytes id, long dueMillis, Bytes command, Bytes routingKey, Optional<TraceParent> trace) {
+        run(() -> store.timers().schedule(id, dueMillis, command, routingKey, trace));
     }
 
     @Override

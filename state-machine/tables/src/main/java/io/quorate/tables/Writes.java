@@ -149,7 +149,9 @@ public final class Writes extends Reads {
             throw Refusal.of(Refusal.BAD_VALUE, "a timer and its key exceed " + Timers.MAX_BYTES + " bytes");
         }
         long delayMillis = delay.isNegative() ? 0 : delay.plusNanos(999_999).toMillis();
-        transaction.timers().schedule(id, entry.timestampMillis() + delayMillis, command, routingKey);
+        transaction
+                .timers()
+                .schedule(id, entry.timestampMillis() + delayMillis, command, routingKey, context.nextHop());
     }
 
     /** Cancels a row's timer, even if it is due already. Returns false if none was pending. */
@@ -179,7 +181,8 @@ public final class Writes extends Reads {
             emitting = new Emitting(
                     layout,
                     transaction,
-                    Emitting.emitter(layout, entry, transaction, this::revision, emitTimes),
+                    Emitting.emitter(layout, entry, transaction, this::revision, emitTimes)
+                            .tracedBy(context.trace),
                     this::passing);
         }
         return emitting;
@@ -217,7 +220,7 @@ public final class Writes extends Reads {
         MessageRequests.levelObjection(transaction).ifPresent(tooLow -> {
             throw passing(Refusal.of(Refusal.BAD_REQUEST, tooLow));
         });
-        sending.send(handler.name(), request).ifPresent(objection -> {
+        sending.send(handler.name(), request, context.nextHop()).ifPresent(objection -> {
             if (objection.shortage() == Sending.Shortage.EXCESS) {
                 throw Refusal.of(Refusal.BAD_VALUE, objection.reason());
             }

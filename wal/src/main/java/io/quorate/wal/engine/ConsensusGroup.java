@@ -49,6 +49,11 @@ public interface ConsensusGroup {
 
     LogProgress progress();
 
+    /** Returns at least the durable and the committed index of {@link #progress}. It must not wait for a log whose disk hangs. */
+    default LogProgress glance() {
+        return progress();
+    }
+
     /** Returns the highest commit index that a leader has announced, for display. It may be far ahead of this replica's log. */
     default long announcedCommit() {
         return progress().committed();

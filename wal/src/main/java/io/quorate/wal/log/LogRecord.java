@@ -20,7 +20,7 @@ import java.util.UUID;
  *      8    1  version, 1
  *      9    1  kind ({@link EntryKind})
  *     10    2  flags: 1 for a fence, 4 for an idempotency key, their sum, 0, or 2 for a timer; plus 8 for a caller, or 24 if a node has
- *              passed that caller on; plus 32 for predecessors; other values are refused
+ *              passed that caller on; plus 32 for predecessors; plus 64 for a trace; other values are refused
  *     12    4  window: sequence - lowWater, unsigned
  *     16    8  writer, 0 for none
  *     24    8  sequence, from 1 with a writer, 0 without
@@ -30,11 +30,12 @@ import java.util.UUID;
  *      .    .  only with a caller: u16 length, and its name in UTF-8
  *      .    .  only with predecessors: u16 count, and for each a u32 by which its sequence is below this one
  *      .    .  payload
+ *      .   25  only with a trace: a {@link TraceParent}
  * </pre>
  *
  * <p>Only records of kind {@link EntryKind#USER} have conditions, from feature level 9 on. They and the records of sessions have a caller
  * from level 13 on. From level 14 on, a record of kind {@code USER} may name earlier ones of its session that must be applied before it,
- * and its caller may be an end user with claims, in the form that {@link CallerText} gives.
+ * and its caller may be an end user with claims, in the form that {@link CallerText} gives. The leader may also add its trace.
  *
  * <p>lowWater: the writer has had the answers to all its sequences up to this one, so replicas may forget them.
  */
@@ -69,6 +70,7 @@ public final class LogRecord {
     private static final int CALLER = 8;
     private static final int FORWARDED = 16;
     private static final int PREDECESSORS = 32;
+    private static final int TRACED = 64;
     private static final int TIMER_BYTES = 16;
 
     private final Bytes encoded;
@@ -77,12 +79,25 @@ public final class LogRecord {
     private final long sequence;
     private final int window;
 
+    /** It is not encoded, and two records are equal whatever their tags. */
+    private final CallTag tag;
+
     private LogRecord(Bytes encoded, EntryKind kind, long writer, long sequence, int window) {
+        this.tag = CallTag.NONE;
         this.encoded = encoded;
         this.kind = kind;
         this.writer = writer;
         this.sequence = sequence;
         this.window = window;
+    }
+
+    private LogRecord(LogRecord record, CallTag tag) {
+        this.tag = tag;
+        this.encoded = record.encoded;
+        this.kind = record.kind;
+        this.writer = record.writer;
+        this.sequence = record.sequence;
+        this.window = record.window;
     }
 
     /** A command outside any session. */
@@ -218,11 +233,12 @@ public final class LogRecord {
             throw new CorruptFormatException(
                     "record at byte " + offset + ": version " + (versionKindFlags >>> 24)
                             + ", flags " + flags + "; this build knows version " + VERSION
-                            + ", with flags 1, 2, 4 or 5 for an application's command, 8 or 24 more for its caller, and 32 more for predecessors");
+                            + ", with flags 1, 2, 4 or 5 for an application's command, 8 or 24 more for its caller, 32 more for predecessors, and 64 more for a trace");
         }
-        if (length < callerAt(flags)
-                || (flags & CALLER) != 0 && !hasWholeName(bytes.slice(offset, length), flags)
-                || (flags & PREDECESSORS) != 0 && !hasWholePredecessors(bytes.slice(offset, length), flags)) {
+        int untraced = length - traceBytes(flags);
+        if (untraced < callerAt(flags)
+                || (flags & CALLER) != 0 && !hasWholeName(bytes.slice(offset, untraced), flags)
+                || (flags & PREDECESSORS) != 0 && !hasWholePredecessors(bytes.slice(offset, untraced), flags)) {
             throw new CorruptFormatException(
                     "record at byte " + offset + ": length " + length + " is too short for flags " + flags);
         }
@@ -233,8 +249,8 @@ public final class LogRecord {
         if (kind != EntryKind.USER.code()) {
             return flags == CALLER && isOfSession(kind);
         }
-        int rest = flags & ~(FENCED | KEYED | PREDECESSORS);
-        return flags == TIMER || rest == 0 || rest == CALLER || rest == (CALLER | FORWARDED);
+        int rest = flags & ~(FENCED | KEYED | PREDECESSORS | TRACED);
+        return (flags & ~TRACED) == TIMER || rest == 0 || rest == CALLER || rest == (CALLER | FORWARDED);
     }
 
     private static boolean isOfSession(int kind) {
@@ -314,7 +330,48 @@ public final class LogRecord {
         int flags = encoded.at(FLAGS_AT);
         int at = predecessorsAt(encoded, flags);
         at += hasPredecessors() ? predecessorBytes(unsignedShortAt(encoded, at)) : 0;
-        return encoded.slice(at, encoded.length() - at);
+        return encoded.slice(at, traceAt() - at);
+    }
+
+    private static int traceBytes(int flags) {
+        return (flags & TRACED) == 0 ? 0 : TraceParent.BYTES;
+    }
+
+    /** Returns the end of the payload. */
+    private int traceAt() {
+        return length() - traceBytes(encoded.at(FLAGS_AT));
+    }
+
+    /** Returns the logged span, which the command's messages, timers and events continue. */
+    @Internal
+    public Optional<TraceParent> trace() {
+        return traceAt() == length() ? Optional.empty() : Optional.of(TraceParent.decode(encoded, traceAt()));
+    }
+
+    /** Returns this command with another logged span, or with none. */
+    @Internal
+    public LogRecord tracedBy(Optional<TraceParent> span) {
+        if (span.isEmpty() && traceAt() == length()) {
+            return this;
+        }
+        Bytes trace = span.map(TraceParent::encode).orElse(Bytes.EMPTY);
+        byte[] bytes = allocate((long) traceAt() - HEADER_BYTES + trace.length());
+        encoded.slice(0, traceAt()).copyTo(bytes, 0);
+        trace.copyTo(bytes, traceAt());
+        bytes[FLAGS_AT] = (byte) (span.isEmpty() ? bytes[FLAGS_AT] & ~TRACED : bytes[FLAGS_AT] | TRACED);
+        return finish(bytes, kind, new WriterId(writer), sequence, lowWater()).tagged(tag);
+    }
+
+    /** Returns the tag of the call that has sent it. A record that was read from a log has none. */
+    @Internal
+    public CallTag tag() {
+        return tag;
+    }
+
+    /** Returns the same bytes with a tag, which the records that are derived from it keep. */
+    @Internal
+    public LogRecord tagged(CallTag other) {
+        return other == tag ? this : new LogRecord(this, other);
     }
 
     @Internal
@@ -388,7 +445,9 @@ public final class LogRecord {
 
     /** Returns the due time and serial number of the timer that appended this record; empty if a writer did. */
     public Optional<Bytes> timer() {
-        return encoded.at(FLAGS_AT) == TIMER ? Optional.of(encoded.slice(HEADER_BYTES, TIMER_BYTES)) : Optional.empty();
+        return (encoded.at(FLAGS_AT) & TIMER) != 0
+                ? Optional.of(encoded.slice(HEADER_BYTES, TIMER_BYTES))
+                : Optional.empty();
     }
 
     /** Returns this command, with its fence, as a record that becomes an entry only if the shard does not know the key. */
@@ -443,10 +502,12 @@ public final class LogRecord {
         return withName(CALLER, name.get());
     }
 
-    /** Returns this record without the parts that a log of a feature level may not hold yet: its caller and its predecessors. */
+    /** Returns this record without the parts that a log of a feature level may not hold yet: its caller, its predecessors and its trace. */
     @Internal
     public LogRecord forLevel(int featureLevel) {
-        LogRecord unordered = featureLevel >= VersionSupport.SAFE_DEFAULTS ? this : withoutPredecessors();
+        LogRecord unordered = featureLevel >= VersionSupport.SAFE_DEFAULTS
+                ? this
+                : tracedBy(Optional.empty()).withoutPredecessors();
         return featureLevel >= VersionSupport.SERVICES ? unordered : unordered.calledBy(Optional.empty());
     }
 
@@ -479,7 +540,7 @@ public final class LogRecord {
     public LogRecord withPayload(Bytes other) {
         return assemble(
                 encoded.at(FLAGS_AT),
-                encoded.slice(HEADER_BYTES, length() - payload().length() - HEADER_BYTES),
+                encoded.slice(HEADER_BYTES, traceAt() - payload().length() - HEADER_BYTES),
                 Bytes.EMPTY,
                 other);
     }
@@ -498,17 +559,19 @@ public final class LogRecord {
 
     private Bytes afterCaller() {
         int at = predecessorsAt(encoded, encoded.at(FLAGS_AT));
-        return encoded.slice(at, length() - at);
+        return encoded.slice(at, traceAt() - at);
     }
 
-    /** Returns a record with this one's kind and numbers, and these parts after the header. */
+    /** Returns a record with this one's kind, numbers, trace and tag, and these parts after the header. */
     private LogRecord assemble(int flags, Bytes first, Bytes second, Bytes third) {
         byte[] bytes = allocate((long) first.length() + second.length() + third.length());
-        bytes[FLAGS_AT] = (byte) flags;
+        bytes[FLAGS_AT] = (byte) (flags & ~TRACED);
         first.copyTo(bytes, HEADER_BYTES);
         second.copyTo(bytes, HEADER_BYTES + first.length());
         third.copyTo(bytes, HEADER_BYTES + first.length() + second.length());
-        return finish(bytes, kind, new WriterId(writer), sequence, lowWater());
+        return finish(bytes, kind, new WriterId(writer), sequence, lowWater())
+                .tracedBy(trace())
+                .tagged(tag);
     }
 
     /** CRC32C over header and payload, as stored. */

@@ -1,6 +1,7 @@
 package io.quorate.wal.log;
 
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,6 +15,9 @@ public final class ReadUnavailableException extends RuntimeException {
 
     /** A name, because exceptions are serializable; null if there is none. */
     private final String owner;
+
+    /** Null if there is none. */
+    private String callId;
 
     /**
      * @param reason why, for programs
@@ -38,5 +42,17 @@ public final class ReadUnavailableException extends RuntimeException {
     /** Why. */
     public RejectReason reason() {
         return reason;
+    }
+
+    /** Returns the id by which {@code quorate tables requests --id} finds the call, if a {@code TableClient} has thrown this. */
+    public Optional<String> callId() {
+        return Optional.ofNullable(callId);
+    }
+
+    @Internal
+    public ReadUnavailableException ofCall(String id) {
+        ReadUnavailableException copy = new ReadUnavailableException(reason, getMessage(), owner());
+        copy.callId = id;
+        return copy;
     }
 }

@@ -68,6 +68,10 @@ public final class TablesCommand extends CommandGroup {
                 description = "Name of a route or, if there is no such route, of a shard.")
         private ShardId name;
 
+        final ShardId name() {
+            return name;
+        }
+
         /** @param shard the named one, or the first of the route */
         abstract ExitCode run(QuorateClient client, Optional<Router> route, ShardId shard) throws IOException;
 

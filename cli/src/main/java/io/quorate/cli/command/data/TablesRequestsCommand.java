@@ -3,9 +3,15 @@ package io.quorate.cli.command.data;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.text.TerminalText;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.trace.CallEnding;
+import io.quorate.statemachine.client.trace.CallRecord;
+import io.quorate.statemachine.cluster.admin.CallReport;
 import io.quorate.statemachine.cluster.admin.RequestReport;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.route.Router;
+import io.quorate.statemachine.service.AdminError;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.store.hosted.RequestTotals;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
@@ -15,14 +21,21 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Lists the calls of each request. */
 @Command(
         name = "requests",
-        description = "Lists the calls, refusals and times of each request, since each replica opened.",
-        footer = {"  quorate tables requests shop", "  quorate tables requests shop --sort latency"})
+        description =
+                "Lists the calls, refusals and times of each request, and the recent slow, refused and failed calls.",
+        footer = {
+            "  quorate tables requests shop",
+            "  quorate tables requests shop --sort latency",
+            "  quorate tables requests shop --outcome failed",
+            "  quorate tables requests shop --id 5f0c2a9e41d7b683"
+        })
 final class TablesRequestsCommand extends TablesCommand.OnService {
     private static final String COLUMNS = "%-24s %-8s %10s %12s %10s  %s";
 
@@ -55,8 +68,13 @@ final class TablesRequestsCommand extends TablesCommand.OnService {
             Optional<Double> p99Millis,
             Map<String, Long> refusals) {}
 
-    /** The result, as JSON. */
-    record Result(List<Row> requests, List<String> missing) {}
+    /**
+     * The result, as JSON.
+     *
+     * @param missing the replicas whose counts are missing
+     * @param callsMissing says whose records of calls are missing, and why
+     */
+    record Result(List<Row> requests, List<String> missing, List<CallRecord> calls, List<String> callsMissing) {}
 
     @Option(
             names = "--sort",
@@ -64,9 +82,72 @@ final class TablesRequestsCommand extends TablesCommand.OnService {
             description = "time (in all calls of the handler), calls, refusals or latency. Default: time")
     private Order order = Order.TIME;
 
+    @Option(
+            names = "--id",
+            paramLabel = "ID",
+            description = "Shows only the call or the trace with this id, and its stages.")
+    private Optional<String> id = Optional.empty();
+
+    @Option(
+            names = "--outcome",
+            paramLabel = "OUTCOME",
+            description = "Lists only the recent calls that are ok (but slow), refused or failed.")
+    private Optional<CallEnding.Outcome> outcome = Optional.empty();
+
+    @Option(names = "--limit", paramLabel = "N", description = "The most calls to list. Default: 20")
+    private int limit = 20;
+
     @Override
     ExitCode run(QuorateClient client, Optional<Router> route, ShardId shard) {
         List<ShardId> shards = route.map(Router::shards).orElse(List.of(shard));
+        List<String> targets = Stream.concat(Stream.of(name()), shards.stream())
+                .map(ShardId::value)
+                .toList();
+        CallReport.Filter filter = new CallReport.Filter(targets, id, outcome.map(CallEnding.Outcome::toString), limit);
+        return id.isPresent() || outcome.isPresent() ? showCalls(filter) : showAll(shards, filter);
+    }
+
+    /** This needs no leader, so it also works while a shard is down. */
+    private ExitCode showCalls(CallReport.Filter filter) {
+        CallReport recent =
+                cluster().admin(output()::progress, admin -> CallReport.of(NodeModules.calls(admin), filter));
+        List<String> lines = new ArrayList<>();
+        if (recent.calls().isEmpty()) {
+            lines.add("no node has such a call on record; each keeps its latest slow, refused and failed ones");
+        } else if (id.isPresent()) {
+            recent.calls().reversed().forEach(call -> lines.addAll(CallLines.details(call)));
+        } else {
+            lines.addAll(CallLines.table(recent.calls()));
+        }
+        print(List.of(), List.of(), recent, lines);
+        if (!recent.missing().isEmpty()) {
+            return ExitCode.PARTLY;
+        }
+        return id.isPresent() && recent.calls().isEmpty() ? ExitCode.NOT_FOUND : ExitCode.OK;
+    }
+
+    /** A reader may see the counts, but not the calls of others. */
+    private static CallReport callsIfAllowed(ClusterCalls nodes, CallReport.Filter filter) {
+        try {
+            return CallReport.of(nodes, filter);
+        } catch (AdminException e) {
+            if (e.kind() != AdminError.PERMISSION_DENIED) {
+                throw e;
+            }
+            return new CallReport(List.of(), List.of("all nodes: single calls need the role operator"));
+        }
+    }
+
+    private void print(List<Row> rows, List<String> missing, CallReport recent, List<String> lines) {
+        recent.missing().forEach(node -> lines.add("no recent calls from " + TerminalText.message(node)));
+        output().print(
+                        new Result(rows, missing, recent.calls(), recent.missing()),
+                        String.join(System.lineSeparator(), lines));
+    }
+
+    private ExitCode showAll(List<ShardId> shards, CallReport.Filter filter) {
+        CallReport recent =
+                cluster().admin(output()::progress, admin -> callsIfAllowed(NodeModules.calls(admin), filter));
         RequestReport report =
                 cluster().admin(output()::progress, admin -> RequestReport.of(NodeModules.calls(admin), shards));
         List<Row> rows = report.requests().stream()
@@ -77,7 +158,11 @@ final class TablesRequestsCommand extends TablesCommand.OnService {
         lines.add(line("REQUEST", "KIND", "CALLS", "HANDLER us", "P99 ms", "REFUSALS"));
         rows.forEach(row -> lines.add(line(row)));
         report.missing().forEach(replica -> lines.add("not counted: " + TerminalText.message(replica)));
-        output().print(new Result(rows, report.missing()), String.join(System.lineSeparator(), lines));
+        if (!recent.calls().isEmpty()) {
+            lines.add("");
+            lines.addAll(CallLines.table(recent.calls()));
+        }
+        print(rows, report.missing(), recent, lines);
         return report.missing().isEmpty() ? ExitCode.OK : ExitCode.PARTLY;
     }
 

@@ -85,6 +85,7 @@ class MonitoringPageTest {
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(nodes.run("tables requests fair --sort calls")
                                 .lines()
+                                .takeWhile(line -> !line.isEmpty())
                                 .map(line -> line.replaceFirst("(\\d+) +\\d+ +[\\d.]+", "$1")
                                         .replaceAll(" +", " ")))
                         .containsExactly(
@@ -93,6 +94,8 @@ class MonitoringPageTest {
                                 "Holds query 1",
                                 "Lapse timer 1",
                                 "Notify message 1"));
+        assertThat(nodes.run("tables requests fair"))
+                .containsPattern("(?m)^\\S+Z +\\p{XDigit}{16} Buy +refused \\(sold-out\\)");
     }
 
     private void createShardWithEveryFeature(String servers) throws IOException {

@@ -96,7 +96,7 @@ class AccessMatrixTest {
             AccessRole.LEASE, "arbiter.record.poll arbiter.record.create arbiter.record.claim arbiter.record.release",
             AccessRole.SHIPPER, "arbiter.standby.poll arbiter.standby.release arbiter.standby.guard",
             AccessRole.OPERATOR, """
-            purge.state purge.begin purge.slots purge.check idempotency.setLifetime
+            calls.list purge.state purge.begin purge.slots purge.check idempotency.setLifetime
             digest checkpoint versions.raise versions.defer slots.change objects.list objects.change archive.check archive.complete engine.check
             backup.begin backup.hold backup.fix backup.renew backup.read backup.chain restore.marks restore.mark lineage.list lineage.adopt lineage.separate
             backup.schedule.mark backup.schedule.check backup.schedule.set backup.schedule.remove restore.advance restore.discard restore.abandon

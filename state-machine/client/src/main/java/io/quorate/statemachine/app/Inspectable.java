@@ -106,6 +106,15 @@ public interface Inspectable {
     /** Reads a bounded part of the state, under the rules of {@link Application#query}. */
     Report inspect(StateView view);
 
+    /**
+     * Returns the code of a refusal, and nothing else of its text. It is empty for an answer that is no refusal.
+     *
+     * @param query empty if the answer is the refusal of a command
+     */
+    default Optional<String> refusalCode(Optional<Bytes> query, Bytes answer) {
+        return Optional.empty();
+    }
+
     /** Says why this build cannot work with a state at all. A replica asks when it opens the state, and then halts. It must read little. */
     default Optional<String> incompatibility(StateView view) {
         return Optional.empty();

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.app;
 
+import io.quorate.wal.log.CallTag;
+import io.quorate.wal.log.TraceParent;
 import java.util.Optional;
 
 /**
@@ -17,6 +19,24 @@ public interface RequestObserver {
 
     /** @param refusal the code of the handler's refusal, if it has refused or failed */
     void handled(String request, Source source, long handlerNanos, Optional<String> refusal);
+
+    /** Reports that a handler begins within the entry of a call. */
+    void entered(CallTag call, long nowNanos);
+
+    /** Reports that the handler of a command or a timer has ended. */
+    void left(CallTag call, long nowNanos);
+
+    /** Reports a message's run within the entry of a call. */
+    void ran(CallTag call, MessageRun run);
+
+    /** One run of a message's handler, by {@link System#nanoTime}. */
+    record MessageRun(
+            String request,
+            Optional<TraceParent> trace,
+            long revision,
+            long beganNanos,
+            long endedNanos,
+            Optional<String> refusal) {}
 
     /** Reports how long a request has taken from its arrival to its answer, or a message from its sending to its handler. */
     void finished(String request, Source source, long latencyNanos);

@@ -1,7 +1,10 @@
 package io.quorate.statemachine.app;
 
+import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.TraceParent;
+import java.util.Optional;
 
 /**
  * The timers of a shard, which are part of its replicated state. When one is due, the leader appends its command, and {@code apply} gets
@@ -31,6 +34,12 @@ public interface Timers {
      * @throws IllegalArgumentException if the id, the command and the key exceed {@link #MAX_BYTES}
      */
     void schedule(Bytes id, long dueMillis, Bytes command, Bytes routingKey);
+
+    /** Does the same for a timer that continues a trace, which must come from the entry. */
+    @Internal
+    default void schedule(Bytes id, long dueMillis, Bytes command, Bytes routingKey, Optional<TraceParent> trace) {
+        schedule(id, dueMillis, command, routingKey);
+    }
 
     /** Cancels a timer, even if it is due already. Returns false if no timer with this id is pending. */
     boolean cancel(Bytes id);

@@ -7,6 +7,7 @@ import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.ReadConsistency;
@@ -37,6 +38,11 @@ record ConditionalShard(ShardHandle shard, ClientLoop loop, AppendConditions con
     @Override
     public ShardClient forUser(User user) {
         return new ConditionalShard(shard, loop, conditions.forwardedFor(shard.callerOf(user)), order);
+    }
+
+    @Override
+    public ShardClient tagged(CallTag tag) {
+        return new ConditionalShard(shard, loop, conditions.tagged(tag), order);
     }
 
     @Override
@@ -72,22 +78,29 @@ record ConditionalShard(ShardHandle shard, ClientLoop loop, AppendConditions con
     @Override
     public CompletableFuture<QueryResult> query(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
-        return shard.query(conditions.named(query), consistency, preference, timeout);
+        return shard.ask(
+                conditions.named(query),
+                conditions.tag(),
+                Optional.of(consistency),
+                preference,
+                timeout,
+                loop.newFuture());
     }
 
     @Override
     public CompletableFuture<QueryResult> query(Bytes query, ReadPreference preference, Duration timeout) {
-        return shard.query(conditions.named(query), preference, timeout);
+        return shard.ask(
+                conditions.named(query), conditions.tag(), Optional.empty(), preference, timeout, loop.newFuture());
     }
 
     @Override
     public QueryResult queryAndWait(Bytes query, ReadPreference preference, Duration timeout) {
-        return shard.queryAndWait(conditions.named(query), preference, timeout);
+        return new DirectShard(shard, conditions, order).queryAndWait(query, preference, timeout);
     }
 
     @Override
     public QueryResult queryAndWait(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
-        return shard.queryAndWait(conditions.named(query), consistency, preference, timeout);
+        return new DirectShard(shard, conditions, order).queryAndWait(query, consistency, preference, timeout);
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.ReadConsistency;
@@ -41,6 +42,11 @@ record DirectShard(ShardHandle shard, AppendConditions conditions, AppendOrder o
     }
 
     @Override
+    public ShardClient tagged(CallTag tag) {
+        return tag == conditions.tag() ? this : new DirectShard(shard, conditions.tagged(tag), order);
+    }
+
+    @Override
     public ShardClient idempotent(IdempotencyKey key) {
         return new DirectShard(shard, conditions.with(key), order);
     }
@@ -58,14 +64,25 @@ record DirectShard(ShardHandle shard, AppendConditions conditions, AppendOrder o
 
     @Override
     public CompletableFuture<QueryResult> query(Bytes query, ReadPreference preference, Duration timeout) {
-        return shard.ask(conditions.named(query), Optional.empty(), preference, timeout, new CompletableFuture<>());
+        return shard.ask(
+                conditions.named(query),
+                conditions.tag(),
+                Optional.empty(),
+                preference,
+                timeout,
+                new CompletableFuture<>());
     }
 
     @Override
     public CompletableFuture<QueryResult> query(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
         return shard.ask(
-                conditions.named(query), Optional.of(consistency), preference, timeout, new CompletableFuture<>());
+                conditions.named(query),
+                conditions.tag(),
+                Optional.of(consistency),
+                preference,
+                timeout,
+                new CompletableFuture<>());
     }
 
     @Override

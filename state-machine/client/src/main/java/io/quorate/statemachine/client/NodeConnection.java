@@ -7,6 +7,7 @@ import io.quorate.statemachine.client.net.silence.ConnectionObserver;
 import io.quorate.statemachine.client.wire.ClientRequest;
 import io.quorate.statemachine.client.wire.OldestRelease;
 import io.quorate.statemachine.client.wire.ServerResponse;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.WriteConcern;
@@ -182,7 +183,7 @@ final class NodeConnection implements NodeLink.Listener, ConnectionObserver {
     private LogRecord recordOf(Append append) {
         return welcome.orElseThrow().protocol() >= ClientRequest.Hello.PREDECESSORS
                 ? append.record()
-                : append.record().withoutPredecessors();
+                : append.record().withoutPredecessors().tagged(CallTag.NONE);
     }
 
     /** A node of release 0.9 gets the default of its own release, and the write's receipt then reports concern one. */
@@ -228,9 +229,21 @@ final class NodeConnection implements NodeLink.Listener, ConnectionObserver {
                         queries.get(0).consistency(life.isPresent()),
                         timeoutMillis,
                         queries.stream().map(Query::bytes).toList(),
-                        life),
+                        life,
+                        tagsOf(queries)),
                 queries.size(),
                 inFlight.bytes() - before);
+    }
+
+    private List<CallTag> tagsOf(List<Query> queries) {
+        if (welcome.orElseThrow().protocol() >= ClientRequest.Hello.TAGS) {
+            for (Query query : queries) {
+                if (query.tag() != CallTag.NONE) {
+                    return queries.stream().map(Query::tag).toList();
+                }
+            }
+        }
+        return List.of();
     }
 
     /** Asks where a shard is, unless that question is still open. The questions of all shards that are due now share a message. */

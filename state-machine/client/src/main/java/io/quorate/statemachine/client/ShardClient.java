@@ -7,6 +7,7 @@ import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.ReadConsistency;
@@ -90,6 +91,12 @@ public interface ShardClient {
     @Internal
     default ShardClient forUser(User user) {
         throw new IllegalStateException("only a node's own client and the route of a ShardDriver can call for a user");
+    }
+
+    /** Returns a view whose requests carry the id and the trace of one call. A client that reaches no node ignores them. */
+    @Internal
+    default ShardClient tagged(CallTag tag) {
+        return this;
     }
 
     /** Appends with the shard's default concern and the client's default timeout. */

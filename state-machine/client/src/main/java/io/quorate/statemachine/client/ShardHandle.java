@@ -16,6 +16,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.CallerText;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.IdempotencyKey;
@@ -151,6 +152,11 @@ final class ShardHandle implements ShardClient {
     }
 
     @Override
+    public ShardClient tagged(CallTag tag) {
+        return new ConditionalShard(this, loop, AppendConditions.NONE.tagged(tag), order());
+    }
+
+    @Override
     public ShardClient idempotent(IdempotencyKey key) {
         return new ConditionalShard(this, loop, AppendConditions.NONE.with(key), order());
     }
@@ -256,17 +262,18 @@ final class ShardHandle implements ShardClient {
 
     @Override
     public CompletableFuture<QueryResult> query(Bytes query, ReadPreference preference, Duration timeout) {
-        return ask(query, Optional.empty(), preference, timeout, loop.newFuture());
+        return ask(query, CallTag.NONE, Optional.empty(), preference, timeout, loop.newFuture());
     }
 
     @Override
     public CompletableFuture<QueryResult> query(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
-        return ask(query, Optional.of(consistency), preference, timeout, loop.newFuture());
+        return ask(query, CallTag.NONE, Optional.of(consistency), preference, timeout, loop.newFuture());
     }
 
     CompletableFuture<QueryResult> ask(
             Bytes query,
+            CallTag tag,
             Optional<ReadConsistency> consistency,
             ReadPreference preference,
             Duration timeout,
@@ -279,6 +286,7 @@ final class ShardHandle implements ShardClient {
             return failed(refusal.get());
         }
         PendingQuery pending = new PendingQuery(query, consistency, preference, deadlineNanos, future);
+        pending.setTag(tag);
         Inbox.Added added = queries.add(pending);
         if (added == Inbox.Added.CLOSED) {
             if (admitted) {

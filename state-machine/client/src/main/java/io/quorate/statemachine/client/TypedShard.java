@@ -1,11 +1,13 @@
 package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.app.Codec;
+import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -21,6 +23,9 @@ public final class TypedShard<Q, R> {
 
         private final transient AppendOutcome outcome;
 
+        /** Null if there is none. */
+        private String callId;
+
         private NoResultException(String message, AppendOutcome outcome, Throwable cause) {
             super(message, cause);
             this.outcome = outcome;
@@ -30,6 +35,18 @@ public final class TypedShard<Q, R> {
          * or a synchronous standby is {@linkplain AppendOutcome.Committed#missing missing}. */
         public AppendOutcome outcome() {
             return outcome;
+        }
+
+        /** Returns the id by which {@code quorate tables requests --id} finds the call, if a {@code TableClient} has thrown this. */
+        public Optional<String> callId() {
+            return Optional.ofNullable(callId);
+        }
+
+        @Internal
+        public NoResultException ofCall(String id) {
+            NoResultException copy = new NoResultException(getMessage(), outcome, getCause());
+            copy.callId = id;
+            return copy;
         }
     }
 

@@ -13,6 +13,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.ReadConsistency;
@@ -33,7 +34,12 @@ import java.util.stream.Stream;
  * @param blocking true for the view that serves blocking calls, whose futures never reach the application
  */
 record RoutedShard(
-        Router router, List<Bytes> keys, Optional<IdempotencyKey> idempotencyKey, Optional<User> user, boolean blocking)
+        Router router,
+        List<Bytes> keys,
+        Optional<IdempotencyKey> idempotencyKey,
+        Optional<User> user,
+        CallTag tag,
+        boolean blocking)
         implements RoutedHandle {
     private interface Send<T> {
         CompletableFuture<T> to(ShardClient shard, Duration timeout);
@@ -47,19 +53,25 @@ record RoutedShard(
                         Stream.concat(keys.stream(), others.stream()).distinct().toList(),
                         idempotencyKey,
                         user,
+                        tag,
                         blocking)
                 : this;
     }
 
     @Override
     public ShardClient idempotent(IdempotencyKey other) {
-        return new RoutedShard(router, keys, Optional.of(other), user, blocking);
+        return new RoutedShard(router, keys, Optional.of(other), user, tag, blocking);
+    }
+
+    @Override
+    public ShardClient tagged(CallTag other) {
+        return new RoutedShard(router, keys, idempotencyKey, user, other, blocking);
     }
 
     @Override
     public ShardClient forUser(User other) {
         ClientWorkers.requireOfNode(router.client());
-        return new RoutedShard(router, keys, idempotencyKey, Optional.of(other), blocking);
+        return new RoutedShard(router, keys, idempotencyKey, Optional.of(other), tag, blocking);
     }
 
     /** @throws ReadUnavailableException unless one shard holds all keys */
@@ -173,7 +185,7 @@ record RoutedShard(
     }
 
     private RoutedShard forBlockingCalls() {
-        return new RoutedShard(router, keys, idempotencyKey, user, true);
+        return new RoutedShard(router, keys, idempotencyKey, user, tag, true);
     }
 
     /** Keeps the application's callbacks off the event loop and the threads of the router. */
@@ -224,7 +236,8 @@ record RoutedShard(
         private CompletableFuture<T> sendTo(ShardId owner, boolean divided) {
             try {
                 ShardClient plain = ClientWorkers.direct(handle.router.client(), owner);
-                ShardClient direct = handle.user.map(plain::forUser).orElse(plain);
+                ShardClient direct =
+                        handle.user.map(plain::forUser).orElse(plain).tagged(handle.tag);
                 ShardClient shard = append.isPresent() ? ClientWorkers.inOrder(direct, handle.order()) : direct;
                 return send.to(divided ? shard.fenced(LogRecord.ONLY_AS_REPEAT) : shard, timeLeft());
             } catch (IllegalStateException closed) {

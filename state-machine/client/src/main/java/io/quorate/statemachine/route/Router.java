@@ -9,11 +9,13 @@ import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
@@ -126,7 +128,7 @@ public final class Router implements ShardSet {
         if (keys.isEmpty()) {
             throw new IllegalArgumentException("route '" + name + "' needs at least one key to find a shard");
         }
-        return new RoutedShard(this, List.copyOf(keys), Optional.empty(), Optional.empty(), false);
+        return new RoutedShard(this, List.copyOf(keys), Optional.empty(), Optional.empty(), CallTag.NONE, false);
     }
 
     /** The shard that holds a key, as far as is known here; empty if none does. */
@@ -165,7 +167,14 @@ public final class Router implements ShardSet {
     @Override
     public CompletableFuture<Map<ShardId, QueryResult>> queryAll(
             Bytes query, ReadPreference preference, Duration timeout) {
-        return querying(query, preference, timeout).handOut();
+        return queryAll(query, preference, timeout, CallTag.NONE);
+    }
+
+    @Internal
+    @Override
+    public CompletableFuture<Map<ShardId, QueryResult>> queryAll(
+            Bytes query, ReadPreference preference, Duration timeout, CallTag tag) {
+        return querying(query, preference, timeout, tag).handOut();
     }
 
     /** Does what {@link #queryAll(Bytes)} does, and waits for the answers. */
@@ -179,8 +188,16 @@ public final class Router implements ShardSet {
      */
     @Override
     public Map<ShardId, QueryResult> queryAllAndWait(Bytes query, ReadPreference preference, Duration timeout) {
+        return queryAllAndWait(query, preference, timeout, CallTag.NONE);
+    }
+
+    @Internal
+    @Override
+    public Map<ShardId, QueryResult> queryAllAndWait(
+            Bytes query, ReadPreference preference, Duration timeout, CallTag tag) {
         client.requireMayWait();
-        return ClientWorkers.awaitQuery(querying(query, preference, timeout).begin());
+        return ClientWorkers.awaitQuery(
+                querying(query, preference, timeout, tag).begin());
     }
 
     /**
@@ -202,12 +219,12 @@ public final class Router implements ShardSet {
         return ShardSet.super.readAllAndWait(read);
     }
 
-    private RouteRead<QueryResult> querying(Bytes query, ReadPreference preference, Duration timeout) {
+    private RouteRead<QueryResult> querying(Bytes query, ReadPreference preference, Duration timeout, CallTag tag) {
         return new RouteRead<>(
                 this,
                 query.length(),
                 System.nanoTime() + timeout.toNanos(),
-                (shard, left) -> ClientWorkers.direct(client, shard).query(query, preference, left));
+                (shard, left) -> ClientWorkers.direct(client, shard).tagged(tag).query(query, preference, left));
     }
 
     QuorateClient client() {

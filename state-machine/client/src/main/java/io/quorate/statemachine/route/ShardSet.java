@@ -5,8 +5,10 @@ import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.api.Internal;
 import io.quorate.topology.api.Stable;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -36,5 +38,19 @@ public interface ShardSet {
     /** Does the same, and waits for the answers. */
     default Map<ShardId, QueryResult> queryAllAndWait(Bytes query, ReadPreference preference, Duration timeout) {
         return ClientWorkers.awaitQuery(queryAll(query, preference, timeout));
+    }
+
+    /** Does what {@link #queryAll} does, as part of a call. */
+    @Internal
+    default CompletableFuture<Map<ShardId, QueryResult>> queryAll(
+            Bytes query, ReadPreference preference, Duration timeout, CallTag tag) {
+        return queryAll(query, preference, timeout);
+    }
+
+    /** Does what {@link #queryAllAndWait} does, as part of a call. */
+    @Internal
+    default Map<ShardId, QueryResult> queryAllAndWait(
+            Bytes query, ReadPreference preference, Duration timeout, CallTag tag) {
+        return queryAllAndWait(query, preference, timeout);
     }
 }

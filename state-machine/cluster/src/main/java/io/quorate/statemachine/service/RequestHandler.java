@@ -395,7 +395,8 @@ final class RequestHandler {
                 CompletableFuture<QueryResult> answer = shard.query(
                         shard.ordering() == Ordering.PER_ORIGIN ? KvTranslation.query(query) : query,
                         group.consistency(),
-                        timeout);
+                        timeout,
+                        group.tagOf((int) (pending.id - group.firstId())));
                 if (WaitQuery.isOne(query)) {
                     waits.add(answer);
                     answer.whenComplete((result, failure) -> waits.remove(answer));

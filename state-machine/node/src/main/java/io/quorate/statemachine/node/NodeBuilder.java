@@ -1,8 +1,10 @@
 package io.quorate.statemachine.node;
 
+import io.opentelemetry.api.OpenTelemetry;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.client.net.NodeAddress;
+import io.quorate.statemachine.client.trace.CallSettings;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.cluster.ship.ShippingConfig;
@@ -74,6 +76,7 @@ public final class NodeBuilder {
     private ExpectedModules expectedModules = ExpectedModules.NONE;
     private Periods periods = Periods.REAL;
     private HeapShares heap = HeapShares.ofJvm();
+    private CallSettings calls = CallSettings.DEFAULT;
     private boolean allowAnybody;
 
     NodeBuilder(NodeId node, String address, Path dataDirectory) {
@@ -194,7 +197,7 @@ public final class NodeBuilder {
         Optional<BootstrapPlan> plan = initialPeers.isEmpty() && initialShards.isEmpty() && initialRoutes.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new BootstrapPlan(initialPeers, initialShards, initialRoutes));
-        return new NodeExtras(plan, interceptor, shipping(), expectedModules, periods, heap, allowAnybody);
+        return new NodeExtras(plan, interceptor, shipping(), expectedModules, periods, heap, calls, allowAnybody);
     }
 
     /** Sizes RocksDB's caches and write buffers; the default is {@link RocksDbMemory#forMachine}. It has no effect with {@link #stores}. */
@@ -275,6 +278,18 @@ public final class NodeBuilder {
     /** Sets the timings of the membership protocol; the default is {@link MembershipPreset#LAN}. */
     public NodeBuilder membership(MembershipPreset preset) {
         this.membership = Objects.requireNonNull(preset, "preset");
+        return this;
+    }
+
+    /** Sets how long a call of tables takes on this node before it is kept and logged as slow. It is from 1 ms to 1 h, and 500 ms by default. */
+    public NodeBuilder slowCall(Duration threshold) {
+        this.calls = new CallSettings(threshold, calls.telemetry());
+        return this;
+    }
+
+    /** Sends the spans of traced calls to this instance, and not to the global one. The caller closes it after the node. */
+    public NodeBuilder openTelemetry(OpenTelemetry telemetry) {
+        this.calls = new CallSettings(calls.slow(), Optional.of(telemetry));
         return this;
     }
 

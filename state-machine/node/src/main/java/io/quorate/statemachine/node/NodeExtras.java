@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.client.trace.CallSettings;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.cluster.ship.ShippingConfig;
 import io.quorate.statemachine.node.ops.ExpectedModules;
@@ -22,4 +23,5 @@ record NodeExtras(
         ExpectedModules modules,
         Periods periods,
         HeapShares heap,
+        CallSettings calls,
         boolean allowAnybody) {}

@@ -424,13 +424,17 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private static HostOpening opening(NodeConfig config, NodeExtras extras) {
-        return (hosting, identity, services) -> new RatisShardHost(
-                hosting,
-                identity,
-                services,
-                Optional.of(new AddressExchange.Settings(config.address(), config.seeds())),
-                extras.periods(),
-                extras.heap());
+        return (hosting, identity, services) -> {
+            RatisShardHost opened = new RatisShardHost(
+                    hosting,
+                    identity,
+                    services,
+                    Optional.of(new AddressExchange.Settings(config.address(), config.seeds())),
+                    extras.periods(),
+                    extras.heap());
+            opened.shards().calls().configure(extras.calls());
+            return opened;
+        };
     }
 
     private synchronized void open() throws IOException {

@@ -270,12 +270,14 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
     }
 
     @Override
+    public LogProgress glance() {
+        return view.glance();
+    }
+
+    @Override
     public long announcedCommit() {
-        return view.open()
-                .map(division -> Math.max(
-                        division.getRaftLog().getLastCommittedIndex(),
-                        node.sync().committedElsewhere(id)))
-                .orElse(-1L);
+        long elsewhere = view.open().isEmpty() ? -1 : node.sync().committedElsewhere(id);
+        return Math.max(glance().committed(), elsewhere);
     }
 
     @Override

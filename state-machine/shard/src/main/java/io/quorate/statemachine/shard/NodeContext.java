@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard;
 
+import io.quorate.statemachine.client.trace.CallLog;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.peer.PeerCalls;
 import io.quorate.statemachine.store.batch.WriteLimits;
@@ -30,5 +31,6 @@ public record NodeContext(
         InstantSource wallClock,
         WriteLimits limits,
         WatchRoom watchers,
+        CallLog calls,
         Function<ManagedShard, ServingGate> gates,
         Consumer<UUID> reopen) {}

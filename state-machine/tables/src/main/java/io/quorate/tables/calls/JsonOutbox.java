@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -33,7 +34,8 @@ import java.util.function.Function;
  */
 public final class JsonOutbox {
     /** An event whose value is JSON. */
-    public record Received(EventKey key, String id, int attempt, String value, String receipt) {}
+    public record Received(
+            EventKey key, String id, int attempt, Optional<String> traceparent, String value, String receipt) {}
 
     /** The present shards of the route or shard that the consumer has named. */
     public record Source(List<ShardId> shards, Function<Bytes, ShardId> shardOfKey, Reach reach) {}
@@ -98,6 +100,7 @@ public final class JsonOutbox {
                         item.key(),
                         item.id(),
                         item.attempt(),
+                        item.stored().header().traceparent(),
                         CallJson.value(shape, item.stored().value()),
                         new Receipt(name, outbox, leased.shard().id(), item.key(), leased.lease()).text()))
                 .toList();

@@ -42,14 +42,17 @@ final class MessageBatches {
         }
 
         void offer(Message message) {
-            bytes += ENVELOPE_BYTES + escapedLength(message.request());
+            bytes += ENVELOPE_BYTES
+                    + escapedLength(message.request())
+                    + message.trace().map(trace -> escapedLength(trace) + 2).orElse(0);
             full = !messages.isEmpty() && (bytes > cursor.maxBytes() || messages.size() >= cursor.maxMessages());
             if (!full) {
                 messages.add(new Message(
                         message.origin(),
                         message.id(),
                         message.sentMillis(),
-                        message.request().compact()));
+                        message.request().compact(),
+                        message.trace().map(Bytes::compact)));
             }
         }
 

@@ -15,6 +15,7 @@ import io.quorate.tables.wire.Messages.Settle;
 import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.TraceParent;
 import io.quorate.wal.log.VersionSupport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,6 +46,8 @@ final class MessageQueue {
     private static final int PAGE_ROWS = 256;
     /** The type code of a string in a tuple. */
     private static final int STRING = 2;
+
+    private static final int BYTES = 1;
 
     private MessageQueue() {}
 
@@ -90,7 +93,9 @@ final class MessageQueue {
 
     /** Adds a message that no handler sends. */
     static void add(LogEntry entry, StateTransaction transaction, String sender, Id id, Bytes request) {
-        store(transaction, append(entry, transaction, QueueHead.of(transaction), sender, id, request));
+        store(
+                transaction,
+                append(entry, transaction, QueueHead.of(transaction), sender, id, request, Optional.empty()));
     }
 
     /**
@@ -104,9 +109,11 @@ final class MessageQueue {
             Optional<QueueHead> stored,
             String sender,
             Id id,
-            Bytes request) {
+            Bytes request,
+            Optional<TraceParent> trace) {
         QueueHead head = current(entry, transaction, stored);
-        Message message = new Message(head.origin(), id, transaction.wallClockMillis(entry), request);
+        Message message = new Message(
+                head.origin(), id, transaction.wallClockMillis(entry), request, trace.map(TraceParent::encode));
         boolean counting = isCounting(transaction);
         if (counting && head.last().isEmpty()) {
             beginCounting(transaction);
@@ -133,10 +140,9 @@ final class MessageQueue {
     /** Returns the size of the row. */
     private static int put(StateTransaction transaction, String sender, Message message) {
         TupleWriter out = sender.isEmpty() ? new TupleWriter() : new TupleWriter().string(sender);
-        Bytes row = out.uuid(message.origin())
-                .integer(message.sentMillis())
-                .raw(message.request())
-                .toBytes();
+        out.uuid(message.origin()).integer(message.sentMillis());
+        message.trace().ifPresent(out::bytes);
+        Bytes row = out.raw(message.request()).toBytes();
         transaction.put(key(message.id()), row);
         return row.length();
     }
@@ -151,7 +157,8 @@ final class MessageQueue {
     static void relabel(StateTransaction transaction, Message message, UUID origin) {
         Bytes row = transaction.get(key(message.id())).orElseThrow();
         if (row.at(0) == STRING) {
-            Message relabelled = new Message(origin, message.id(), message.sentMillis(), message.request());
+            Message relabelled =
+                    new Message(origin, message.id(), message.sentMillis(), message.request(), message.trace());
             put(transaction, new TupleReader(row).string(), relabelled);
             noteLast(transaction, origin, Position.of(message));
         }
@@ -261,7 +268,11 @@ final class MessageQueue {
         if (row.at(0) == STRING) {
             in.skip();
         }
-        return new Message(in.uuid(), id, in.integer(), in.rest());
+        UUID origin = in.uuid();
+        long sentMillis = in.integer();
+        // A request begins with its name, which is a string.
+        Optional<Bytes> trace = row.at(in.position()) == BYTES ? Optional.of(in.bytes()) : Optional.empty();
+        return new Message(origin, id, sentMillis, in.rest(), trace);
     }
 
     /** Visits the messages after an id, until the visitor returns false. */

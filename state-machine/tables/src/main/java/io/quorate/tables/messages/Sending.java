@@ -8,6 +8,7 @@ import io.quorate.tables.wire.Messages.Limits;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.TraceParent;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -56,7 +57,7 @@ public final class Sending {
     }
 
     /** Stores a message, unless it finds no room. */
-    public Optional<Objection> send(String name, Bytes request) {
+    public Optional<Objection> send(String name, Bytes request, Optional<TraceParent> trace) {
         if (loadBefore.isEmpty()) {
             head = QueueHead.of(transaction);
             loadBefore = Optional.of(head.map(queue -> queue.loadOf(sender)).orElse(new Load(sender, 0, 0)));
@@ -67,7 +68,7 @@ public final class Sending {
         if (objection.isEmpty()) {
             Id id = new Id(revision.getAsLong(), messages++);
             bytes += request.length();
-            head = Optional.of(MessageQueue.append(entry, transaction, head, sender, id, request));
+            head = Optional.of(MessageQueue.append(entry, transaction, head, sender, id, request, trace));
             if (!MessageQueue.isCounting(transaction)) { // The digest of a long entry counts each write.
                 MessageQueue.store(transaction, head.get());
             }

@@ -3,8 +3,10 @@ package io.quorate.tables.outbox;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.keys.Revisions;
+import io.quorate.tables.wire.StoredEvent;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.TraceParent;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,7 @@ public final class Emitter {
     private final boolean bounded;
     private final LongConsumer firstEvent;
     private final Map<String, Seen> outboxes = new HashMap<>();
+    private Optional<TraceParent> trace = Optional.empty();
     private long revision;
     private int position;
 
@@ -69,7 +72,10 @@ public final class Emitter {
     }
 
     /** Stores an event, even if the outbox is full. */
-    public void add(StoredOutbox outbox, String routingKey, Bytes stored) {
+    public void add(StoredOutbox outbox, String routingKey, Bytes event) {
+        Bytes stored = trace.isEmpty()
+                ? event
+                : StoredEvent.decode(event).tracedBy(trace.get()).encode();
         if (position == 0) {
             revision = Revisions.ofEvents(commandRevision.getAsLong(), entry, transaction);
         }
@@ -89,5 +95,11 @@ public final class Emitter {
             load.added(revision, key, stored);
             load.store(transaction, entry.timestampMillis());
         }
+    }
+
+    /** Gives the events a trace. It must come from the entry, which has none below feature level 14. */
+    public Emitter tracedBy(Optional<TraceParent> span) {
+        trace = span;
+        return this;
     }
 }

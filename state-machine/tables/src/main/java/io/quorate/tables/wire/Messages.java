@@ -10,6 +10,7 @@ import io.quorate.tables.wire.Counts.Peer;
 import io.quorate.tables.wire.Counts.Position;
 import io.quorate.tables.wire.Counts.Tally;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.TraceParent;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -71,9 +72,34 @@ public final class Messages {
         }
     }
 
-    /** @param origin names the history that has sent it, within which ids rise and wall-clock times do not fall */
-    public record Message(UUID origin, Id id, long sentMillis, Bytes request) {
+    /**
+     * @param origin names the history that has sent it, within which ids rise and wall-clock times do not fall
+     * @param trace an encoded {@link TraceParent}, from feature level 14
+     */
+    public record Message(UUID origin, Id id, long sentMillis, Bytes request, Optional<Bytes> trace) {
         public static final TupleCodec<Message> CODEC = Codecs.NEWEST.of(Message.class);
+
+        /** A message that is not traced. */
+        public Message(UUID origin, Id id, long sentMillis, Bytes request) {
+            this(origin, id, sentMillis, request, Optional.empty());
+        }
+
+        public Optional<TraceParent> traceParent() {
+            return trace.filter(bytes -> bytes.length() == TraceParent.BYTES)
+                    .map(bytes -> TraceParent.decode(bytes, 0));
+        }
+    }
+
+    /** Returns a command as a log below feature level 14 may hold it. A sender may have that level before its receiver. */
+    public static Bytes withoutTraces(Bytes command) {
+        if (decode(command).orElse(null) instanceof Deliver batch
+                && batch.messages().stream().anyMatch(message -> message.trace().isPresent())) {
+            List<Message> plain = batch.messages().stream()
+                    .map(it -> new Message(it.origin(), it.id(), it.sentMillis(), it.request()))
+                    .toList();
+            return new Deliver(batch.keys(), plain, batch.sender(), batch.before()).encode();
+        }
+        return command;
     }
 
     /**

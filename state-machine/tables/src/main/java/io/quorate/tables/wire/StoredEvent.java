@@ -5,6 +5,7 @@ import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.TraceParent;
 import java.util.Optional;
 
 /**
@@ -12,9 +13,12 @@ import java.util.Optional;
  * begins, and the header as an element of bytes come before it.
  */
 public record StoredEvent(Header header, Bytes value) {
-    /** @param firstId the id that the event had before an operator sent it again */
-    public record Header(Optional<String> firstId) {
-        public static final Header EMPTY = new Header(Optional.empty());
+    /**
+     * @param firstId the id that the event had before an operator sent it again
+     * @param traceparent the span of the traced command that has emitted it
+     */
+    public record Header(Optional<String> firstId, Optional<String> traceparent) {
+        public static final Header EMPTY = new Header(Optional.empty(), Optional.empty());
 
         private static final TupleCodec<Header> CODEC = Codecs.NEWEST.lenient().of(Header.class);
     }
@@ -44,6 +48,10 @@ public record StoredEvent(Header header, Bytes value) {
 
     /** Returns the event as it is emitted again. It keeps its id. */
     public StoredEvent resent(EventKey key) {
-        return new StoredEvent(new Header(Optional.of(id(key))), value);
+        return new StoredEvent(new Header(Optional.of(id(key)), header.traceparent()), value);
+    }
+
+    public StoredEvent tracedBy(TraceParent span) {
+        return new StoredEvent(new Header(header.firstId(), Optional.of(span.header())), value);
     }
 }

@@ -209,7 +209,7 @@ final class DrivenReplica implements AutoCloseable {
         Map<Bytes, PendingTimer> timers = new LinkedHashMap<>();
         StateView system = system();
         system.scan(TIMERS_BY_TIME, Optional.of(TIMERS_BY_ID), (key, row) -> {
-            Decoder in = new Decoder("timer", row);
+            Decoder in = StoredTimers.untraced(row);
             Bytes id = in.bytes32();
             Bytes routingKey = system.get(
                             new Encoder().raw(TIMERS_BY_ID).raw(id).toBytes())

@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.Timers;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.TraceParent;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -149,6 +150,11 @@ final class GuardedTransaction implements StateTransaction, Timers {
     @Override
     public void schedule(Bytes id, long dueMillis, Bytes command, Bytes routingKey) {
         checked("schedule").timers().schedule(id, dueMillis, command, routingKey);
+    }
+
+    @Override
+    public void schedule(Bytes id, long dueMillis, Bytes command, Bytes routingKey, Optional<TraceParent> trace) {
+        checked("schedule").timers().schedule(id, dueMillis, command, routingKey, trace);
     }
 
     @Override

@@ -194,6 +194,7 @@ public class Append {
         if (isConditional()) {
             record = conditions.addTo(record);
         }
+        record = record.tagged(conditions.tag());
     }
 
     /** Returns the sequences of the unfinished appends in its session that it follows directly. */

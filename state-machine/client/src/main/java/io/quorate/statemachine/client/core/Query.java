@@ -1,6 +1,7 @@
 package io.quorate.statemachine.client.core;
 
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.ReadConsistency;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,6 +21,7 @@ public class Query {
     private Optional<String> askedAt = Optional.empty();
 
     private int failures;
+    private CallTag tag = CallTag.NONE;
     private Optional<ReadAnswer.Refused> lastRefusal = Optional.empty();
     /** Null until the read is over. */
     private ReadAnswer answer;
@@ -35,6 +37,15 @@ public class Query {
         this.consistency = Objects.requireNonNull(consistency, "consistency");
         this.choice = Objects.requireNonNull(choice, "choice");
         this.deadlineNanos = deadlineNanos;
+    }
+
+    public final CallTag tag() {
+        return tag;
+    }
+
+    /** Call this before the core gets the query. */
+    public final void setTag(CallTag ofCall) {
+        tag = ofCall;
     }
 
     public final Bytes bytes() {

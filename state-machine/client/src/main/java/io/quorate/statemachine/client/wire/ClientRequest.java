@@ -3,6 +3,7 @@ package io.quorate.statemachine.client.wire;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.WriteConcern;
@@ -34,6 +35,9 @@ public sealed interface ClientRequest {
 
         /** From this version on, a node knows that a caller may be an end user. */
         public static final int USERS = 8;
+
+        /** From this version on, a node reads the tags of calls. */
+        public static final int TAGS = 8;
 
         /** The version that this build speaks. */
         public static final int PROTOCOL = PREDECESSORS;
@@ -82,6 +86,7 @@ public sealed interface ClientRequest {
      * @param queries at least one
      * @param life the generation of the multi-master shard that is meant; empty for any shard. The client chose the consistency for
      *     that shard, so a later shard of the same name must not answer
+     * @param tags one for each query, or none
      */
     record QueryGroup(
             long firstId,
@@ -89,14 +94,34 @@ public sealed interface ClientRequest {
             ReadConsistency consistency,
             int timeoutMillis,
             List<Bytes> queries,
-            Optional<UUID> life)
+            Optional<UUID> life,
+            List<CallTag> tags)
             implements ClientRequest {
+        /** Queries without tags. */
+        public QueryGroup(
+                long firstId,
+                ShardId shard,
+                ReadConsistency consistency,
+                int timeoutMillis,
+                List<Bytes> queries,
+                Optional<UUID> life) {
+            this(firstId, shard, consistency, timeoutMillis, queries, life, List.of());
+        }
+
         public QueryGroup {
+            if (!tags.isEmpty() && tags.size() != queries.size()) {
+                throw new IllegalArgumentException(tags.size() + " tags for " + queries.size() + " queries");
+            }
+            tags = List.copyOf(tags);
             checkGroup(firstId, timeoutMillis, queries.size());
             Objects.requireNonNull(shard, "shard");
             Objects.requireNonNull(consistency, "consistency");
             Objects.requireNonNull(life, "life");
             queries = List.copyOf(queries);
+        }
+
+        public CallTag tagOf(int position) {
+            return tags.isEmpty() ? CallTag.NONE : tags.get(position);
         }
     }
 

@@ -10,10 +10,12 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.TraceParent;
 import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +34,8 @@ import java.util.UUID;
  * queries  u64 first id, text shard, u8 consistency, u64 nanoseconds, LSN or revision, u32 timeout ms, u32 queries,
  *          then u32 length and bytes each
  * bound    16 life, then as queries (protocol 2)
+ * tagged   u32 n, then for each of the n requests u64 id, u8 1 and 25 bytes of a trace or u8 0; then a frame of appends or queries
+ *          (protocol 8)
  * locate   u64 id, text shard
  * ping     u64 id
  * text     u16 length, UTF-8
@@ -52,6 +56,7 @@ public final class RequestCodec {
     private static final int PING = 5;
     private static final int BOUND_QUERIES = 6;
     private static final int ORDERED_APPENDS = 7;
+    private static final int TAGGED = 8;
 
     private static final int ONE = 0;
     private static final int MAJORITY = 1;
@@ -92,6 +97,13 @@ public final class RequestCodec {
     }
 
     private static void encodeAppends(AppendGroup group, Encoder out, List<Bytes> records) {
+        for (LogRecord record : group.records()) {
+            if (record.tag() != CallTag.NONE) {
+                out.u8(TAGGED).i32(group.records().size());
+                group.records().forEach(each -> encodeTag(each.tag(), out));
+                break;
+            }
+        }
         out.u8(group.ordered() ? ORDERED_APPENDS : APPENDS)
                 .u64(group.firstId())
                 .text16(group.shard().value())
@@ -105,7 +117,22 @@ public final class RequestCodec {
         out.i32(group.timeoutMillis()).i32(group.records().size()).i32(bytes);
     }
 
+    private static void encodeTag(CallTag tag, Encoder out) {
+        out.u64(tag.id()).u8(tag.trace().isPresent() ? 1 : 0);
+        tag.trace().ifPresent(trace -> out.raw(trace.encode()));
+    }
+
+    private static CallTag decodeTag(Decoder in) {
+        long id = in.u64();
+        return new CallTag.Sent(
+                id, in.u8() == 0 ? Optional.empty() : Optional.of(TraceParent.decode(in.raw(TraceParent.BYTES), 0)));
+    }
+
     private static void encodeQueries(QueryGroup group, Encoder out) {
+        if (!group.tags().isEmpty()) {
+            out.u8(TAGGED).i32(group.tags().size());
+            group.tags().forEach(tag -> encodeTag(tag, out));
+        }
         out.u8(group.life().isPresent() ? BOUND_QUERIES : QUERIES);
         group.life().ifPresent(out::uuid);
         out.u64(group.firstId()).text16(group.shard().value());
@@ -179,15 +206,24 @@ public final class RequestCodec {
     private static ClientRequest decode(Decoder in, Decoder records, Allowance allowance) {
         allowance.count(1);
         int type = in.u8();
+        List<CallTag> tags = List.of();
+        if (type == TAGGED) {
+            int count = in.i32();
+            if (count > MAX_REQUESTS) {
+                throw new CorruptFormatException(count + " tags are above the limit of " + MAX_REQUESTS);
+            }
+            tags = in.repeat(count, RequestCodec::decodeTag);
+            type = in.u8();
+        }
         switch (type) {
             case HELLO:
                 return decodeHello(in);
             case APPENDS, ORDERED_APPENDS:
-                return decodeAppends(in, records, allowance, type == ORDERED_APPENDS);
+                return decodeAppends(in, records, allowance, type == ORDERED_APPENDS, tags);
             case QUERIES:
-                return decodeQueries(in, Optional.empty(), allowance);
+                return decodeQueries(in, Optional.empty(), allowance, tags);
             case BOUND_QUERIES:
-                return decodeQueries(in, Optional.of(in.uuid()), allowance);
+                return decodeQueries(in, Optional.of(in.uuid()), allowance, tags);
             case LOCATE:
                 return new Locate(in.u64(), new ShardId(in.text16()));
             case PING:
@@ -207,7 +243,8 @@ public final class RequestCodec {
         return id.equals(NIL) ? Optional.empty() : Optional.of(id);
     }
 
-    private static AppendGroup decodeAppends(Decoder in, Decoder records, Allowance allowance, boolean ordered) {
+    private static AppendGroup decodeAppends(
+            Decoder in, Decoder records, Allowance allowance, boolean ordered, List<CallTag> tags) {
         long firstId = in.u64();
         ShardId shard = new ShardId(in.text16());
         Optional<UUID> life = optional(in.uuid());
@@ -221,11 +258,14 @@ public final class RequestCodec {
                 life,
                 concern,
                 timeoutMillis,
-                decodeRecords(count, allowance.keep(records.raw(in.i32()))),
+                decodeRecords(count, allowance.keep(records.raw(in.i32())), tags),
                 ordered);
     }
 
-    private static List<LogRecord> decodeRecords(int count, Bytes group) {
+    private static List<LogRecord> decodeRecords(int count, Bytes group, List<CallTag> tags) {
+        if (!tags.isEmpty() && tags.size() != count) {
+            throw new CorruptFormatException(tags.size() + " tags for " + count + " records");
+        }
         if (count < 1 || count > group.length() / LogRecord.HEADER_BYTES) {
             throw new CorruptFormatException("group of " + count + " records in " + group.length() + " bytes");
         }
@@ -234,7 +274,7 @@ public final class RequestCodec {
         for (int i = 0; i < count; i++) {
             LogRecord record = LogRecord.decode(group, at);
             at += record.length();
-            records.add(record);
+            records.add(tags.isEmpty() ? record : record.tagged(tags.get(i)));
         }
         if (at != group.length()) {
             throw new CorruptFormatException((group.length() - at) + " bytes after the last record of a group");
@@ -242,7 +282,7 @@ public final class RequestCodec {
         return records;
     }
 
-    private static QueryGroup decodeQueries(Decoder in, Optional<UUID> life, Allowance allowance) {
+    private static QueryGroup decodeQueries(Decoder in, Optional<UUID> life, Allowance allowance, List<CallTag> tags) {
         long firstId = in.u64();
         ShardId shard = new ShardId(in.text16());
         ReadConsistency consistency = decodeConsistency(in);
@@ -250,7 +290,7 @@ public final class RequestCodec {
         int count = in.i32();
         allowance.count(count - 1L);
         List<Bytes> queries = in.repeat(count, query -> allowance.keep(query.bytes32()));
-        return new QueryGroup(firstId, shard, consistency, timeoutMillis, queries, life);
+        return new QueryGroup(firstId, shard, consistency, timeoutMillis, queries, life, tags);
     }
 
     private static WriteConcern decodeConcern(Decoder in) {

@@ -8,6 +8,7 @@ import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.access.ShardRoles;
 import io.quorate.statemachine.client.json.Json;
+import io.quorate.statemachine.cluster.admin.CallReport;
 import io.quorate.statemachine.cluster.admin.RequestReport;
 import io.quorate.statemachine.cluster.controller.ClusterOperations;
 import io.quorate.statemachine.cluster.controller.NodeRegistry;
@@ -231,6 +232,7 @@ public final class NodeOperations implements AdminHandler {
                 RequestReport.OPERATION,
                 request -> new RequestReport.OfReplica(
                         replica(request.shard()).hostedApplication().requestTotals()));
+        serve(CallReport.OPERATION, filter -> filter.apply(shards().calls()));
         onShard(PendingOps.COUNT, PendingOperations::count);
         onShard(
                 PendingOps.SAVE,

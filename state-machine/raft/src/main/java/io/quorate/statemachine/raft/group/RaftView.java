@@ -321,6 +321,13 @@ public final class RaftView implements GroupView {
         }
     }
 
+    /** Returns only the durable and the committed index, which need no lock of the log. */
+    public LogProgress glance() {
+        return open().map(RaftServer.Division::getRaftLog)
+                .map(log -> new LogProgress(0, -1, log.getFlushIndex(), log.getLastCommittedIndex(), 0))
+                .orElse(LogProgress.NONE);
+    }
+
     /** Returns the size of the log's files. */
     public long logBytes() {
         return open()

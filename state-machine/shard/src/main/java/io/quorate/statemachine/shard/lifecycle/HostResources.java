@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.statemachine.client.trace.CallLog;
 import io.quorate.statemachine.rocksdb.IdleStores;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.NodeExecutors;
@@ -34,7 +35,8 @@ record HostResources(
         TransferBudget transfers,
         HeapShares heap,
         BacklogRoom backlogs,
-        WatchRoom watchers) {
+        WatchRoom watchers,
+        CallLog calls) {
 
     PeerId self() {
         return directory.self();
@@ -56,6 +58,7 @@ record HostResources(
                 settings.wallClock(),
                 settings.limits(),
                 watchers,
+                calls,
                 gates,
                 reopen);
     }

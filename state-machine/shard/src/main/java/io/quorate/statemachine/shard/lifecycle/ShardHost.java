@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.statemachine.client.trace.CallLog;
 import io.quorate.statemachine.own.StatefulApplication;
 import io.quorate.statemachine.rocksdb.IdleStores;
 import io.quorate.statemachine.shard.NodeContext;
@@ -115,7 +116,8 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 transfers,
                 heap,
                 new BacklogRoom(heap),
-                new WatchRoom(heap));
+                new WatchRoom(heap),
+                new CallLog(directory.self().node().value()));
         this.idleTimes = new IdleTimeFile(directory.idleTimes());
         this.comparisons = new ReplicaComparisons(
                 new ReplicaComparisons.Host(
@@ -200,6 +202,10 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     /** Returns the heap that the queues of all listeners share. */
     public BacklogRoom backlogs() {
         return resources.backlogs();
+    }
+
+    public CallLog calls() {
+        return resources.calls();
     }
 
     /** Returns the mutable list of a shard's listeners, which outlives its replicas. */

@@ -44,6 +44,7 @@ import io.quorate.wal.engine.LogProgress;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.LogEntry;
@@ -258,15 +259,21 @@ final class ShardReplica implements ManagedShard, GroupEvents {
 
     @Override
     public CompletableFuture<QueryResult> query(Bytes query, ReadConsistency consistency, Duration timeout) {
+        return query(query, consistency, timeout, CallTag.NONE);
+    }
+
+    @Override
+    public CompletableFuture<QueryResult> query(
+            Bytes query, ReadConsistency consistency, Duration timeout, CallTag tag) {
         // The gate's facts come from such reads of the metadata.
         boolean exempt = consistency instanceof ReadConsistency.Eventual
                 && descriptor.shard().equals(ShardId.METADATA);
         if (exempt) {
             activity().note();
-            return reads.query(query, consistency, timeout);
+            return reads.query(query, consistency, timeout, tag);
         }
         activity().noteWork();
-        return shared.executors().forCaller(gate.read(() -> reads.query(query, consistency, timeout)));
+        return shared.executors().forCaller(gate.read(() -> reads.query(query, consistency, timeout, tag)));
     }
 
     /** As {@link ShardReads#confirmedIndex}. */

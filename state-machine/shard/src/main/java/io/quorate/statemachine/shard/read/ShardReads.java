@@ -4,9 +4,12 @@ import io.quorate.statemachine.app.RequestObserver.Source;
 import io.quorate.statemachine.client.concurrent.Completions;
 import io.quorate.statemachine.client.concurrent.DeferredWakeups;
 import io.quorate.statemachine.client.concurrent.SharedRounds;
+import io.quorate.statemachine.client.trace.CallTimes;
+import io.quorate.statemachine.client.trace.Stage;
 import io.quorate.statemachine.client.wire.WaitQuery;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.shard.LeaseGate;
+import io.quorate.statemachine.shard.ShardCalls;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.store.apply.AppliedState;
 import io.quorate.statemachine.store.apply.StateReader;
@@ -16,6 +19,7 @@ import io.quorate.topology.Peer;
 import io.quorate.wal.engine.ThreadWatch;
 import io.quorate.wal.engine.Work;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -49,6 +53,7 @@ public final class ShardReads {
     private final PrimaryWatch primary;
     private final LeaseGate lease;
     private final RequestMetrics requests;
+    private final Optional<ShardCalls> calls;
     private final QueryRunner queries;
     private final WaitingQueries waits;
     private final RoundRelay relay;
@@ -61,6 +66,7 @@ public final class ShardReads {
 
     public ShardReads(ShardContext shard, PrimaryWatch primary, LeaseGate lease, RequestMetrics requests) {
         this.requests = requests;
+        this.calls = ShardCalls.of(shard);
         this.lease = lease;
         this.primary = primary;
         this.shard = shard;
@@ -78,28 +84,44 @@ public final class ShardReads {
     }
 
     /** As {@link io.quorate.statemachine.store.hosted.ManagedShard#query}. */
-    public CompletableFuture<QueryResult> query(Bytes query, ReadConsistency consistency, Duration timeout) {
+    public CompletableFuture<QueryResult> query(
+            Bytes query, ReadConsistency consistency, Duration timeout, CallTag tag) {
         if (WaitQuery.isOne(query)) {
             return waits.await(
-                    WaitQuery.decode(query), timeout, run -> ask(run, consistency, timeout, new CompletableFuture<>()));
+                    WaitQuery.decode(query),
+                    timeout,
+                    run -> ask(run, consistency, timeout, new CompletableFuture<>(), Optional.empty()));
         }
         long arrival = System.nanoTime();
         CompletableFuture<QueryResult> answer = new CompletableFuture<>();
-        if (requests.isObserving()) {
-            answer.thenRun(() -> requests.answered(query, Source.QUERY, arrival));
+        if (calls.isEmpty()) {
+            return ask(() -> state.reader().query(query), consistency, timeout, answer, Optional.empty());
         }
-        return ask(() -> state.reader().query(query), consistency, timeout, answer);
+        CallTimes times = calls.get().asked(query, tag, arrival);
+        answer.whenComplete((result, failure) -> {
+            if (failure == null) {
+                requests.answered(query, Source.QUERY, arrival);
+            }
+            calls.get().answered(query, times, result, failure);
+        });
+        Supplier<QueryResult> timed = () -> {
+            times.enter(Stage.HANDLER, System.nanoTime());
+            return state.reader().query(query);
+        };
+        return ask(timed, consistency, timeout, answer, Optional.of(times));
     }
 
     private CompletableFuture<QueryResult> ask(
             Supplier<QueryResult> query,
             ReadConsistency consistency,
             Duration timeout,
-            CompletableFuture<QueryResult> answer) {
+            CompletableFuture<QueryResult> answer,
+            Optional<CallTimes> times) {
         long deadline = System.nanoTime() + timeout.toNanos();
         boolean batched = DeferredWakeups.isDeferring();
         readBarrier(consistency, deadline).whenComplete((lsn, failure) -> {
             if (failure == null) {
+                times.ifPresent(call -> call.enter(Stage.QUEUE, System.nanoTime()));
                 queries.ask(query, deadline, answer, batched);
             } else {
                 answer.completeExceptionally(Completions.cause(failure));

@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.RequestObserver.Source;
 import io.quorate.statemachine.host.AppendListener;
 import io.quorate.statemachine.shard.LeaseGate;
 import io.quorate.statemachine.shard.NodeContext;
+import io.quorate.statemachine.shard.ShardCalls;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.store.batch.PendingAppend;
 import io.quorate.statemachine.store.batch.PendingBatch;
@@ -70,6 +71,7 @@ public final class ShardAppends {
     private final AwaitedStandbys standbys;
     private final ShardTime time;
     private final RequestMetrics requests;
+    private final Optional<ShardCalls> calls;
     private final LeaseGate lease;
     private final RetentionLimit retention;
     private final Optional<AppendValidation> validation;
@@ -95,6 +97,7 @@ public final class ShardAppends {
                 shard.descriptor().shard(),
                 shard.metrics().registry(),
                 () -> current);
+        this.calls = ShardCalls.of(shard);
         this.time = new ShardTime(shard, () -> batcher().pump());
         this.batcher = new RaftBatcher(
                 node.limits(),
@@ -192,13 +195,10 @@ public final class ShardAppends {
 
     /** Appends records whose conditions this log may hold. */
     void appendChecked(
-            List<LogRecord> records,
-            WriteConcern concern,
-            Duration timeout,
-            boolean prefixOnly,
-            AppendListener listener) {
+            List<LogRecord> sent, WriteConcern concern, Duration timeout, boolean prefixOnly, AppendListener listener) {
         long arrival = System.nanoTime();
         long deadline = arrival + timeout.toNanos();
+        List<LogRecord> records = calls.isEmpty() ? sent : calls.get().arrived(sent, arrival);
         List<PendingAppend> appends = new ArrayList<>(records.size());
         boolean internal = false;
         AppendListener counted = (position, outcome) -> {
@@ -209,10 +209,13 @@ public final class ShardAppends {
                 requests.answered(
                         record.payload(), record.timer().isPresent() ? Source.TIMER : Source.COMMAND, arrival);
             }
-            listener.completed(
-                    position,
-                    lease.checked(
-                            doubtIfKeyWasDropped(outcome, shard.state().facts().hasDroppedIdempotencyKeys())));
+            AppendOutcome checked = lease.checked(
+                    doubtIfKeyWasDropped(outcome, shard.state().facts().hasDroppedIdempotencyKeys()));
+            try {
+                calls.ifPresent(timed -> timed.answered(records.get(position), checked));
+            } finally {
+                listener.completed(position, checked);
+            }
         };
         for (int i = 0; i < records.size(); i++) {
             internal |= records.get(i).kind().isInternal() || StoredWallClock.isReading(records.get(i));
@@ -593,6 +596,9 @@ public final class ShardAppends {
     /** Called every few milliseconds. */
     public void expire(long nowNanos) {
         validation.ifPresent(checks -> checks.queue().expire(nowNanos));
+        if (calls.isPresent()) {
+            batcher.batchesInFlight().forEach(batch -> batch.stages().observe(group.glance(), nowNanos));
+        }
         batcher.expire(nowNanos);
         concerns.expire(nowNanos);
         standbys.expire(nowNanos);

@@ -94,6 +94,7 @@ final class GatheredEntries {
         if (unanswered.isEmpty()) {
             beganNanos = nanoTime.getAsLong();
         }
+        submitted.ifPresent(batch -> batch.stages().applying(System.nanoTime()));
         int length = entry.payload().length();
         List<AppendOutcome> outcomes = state.apply(entry.epoch(), entry.index(), entries, length);
         listener.reached(entry.index(), state.clusterTimeMillis());

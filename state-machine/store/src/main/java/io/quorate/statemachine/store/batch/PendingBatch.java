@@ -23,6 +23,7 @@ public final class PendingBatch implements Proposal {
     private final List<PendingAppend> appends;
     private final Bytes payload;
     private final long madeNanos = System.nanoTime();
+    private final BatchStages stages;
 
     /** How far it has come. One step, taken once: who has been told "rejected" is told the truth for ever. */
     private enum Fate {
@@ -50,6 +51,11 @@ public final class PendingBatch implements Proposal {
         this.batch = batch;
         this.appends = appends;
         this.payload = batch.encode();
+        this.stages = new BatchStages(appends, madeNanos);
+    }
+
+    public BatchStages stages() {
+        return stages;
     }
 
     @Override
@@ -86,6 +92,7 @@ public final class PendingBatch implements Proposal {
 
     @Override
     public void placed(long epoch, long index) {
+        stages.placed(index);
         placement.placed(epoch, index);
     }
 

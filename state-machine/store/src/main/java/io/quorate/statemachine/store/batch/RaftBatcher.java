@@ -469,4 +469,9 @@ public final class RaftBatcher {
             endTurn(batch);
         }
     }
+
+    /** Returns the batches that the engine has. */
+    public synchronized List<PendingBatch> batchesInFlight() {
+        return List.copyOf(inFlight);
+    }
 }

@@ -6,11 +6,14 @@ import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.app.RequestObserver;
+import io.quorate.statemachine.client.trace.CallTimes;
+import io.quorate.statemachine.client.trace.Stage;
 import io.quorate.statemachine.store.hosted.RequestTotals;
 import io.quorate.statemachine.store.metrics.BucketTimer;
 import io.quorate.statemachine.store.metrics.MetricName;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -88,6 +91,27 @@ public final class RequestMetrics implements RequestObserver {
             series.computeIfAbsent(new Key(request, source), Series::new)
                     .latency
                     .update(latencyNanos, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    @Override
+    public void entered(CallTag call, long nowNanos) {
+        if (call instanceof CallTimes times) {
+            times.enter(Stage.HANDLER, nowNanos);
+        }
+    }
+
+    @Override
+    public void left(CallTag call, long nowNanos) {
+        if (call instanceof CallTimes times) {
+            times.enter(Stage.ANSWER, nowNanos);
+        }
+    }
+
+    @Override
+    public void ran(CallTag call, MessageRun run) {
+        if (call instanceof CallTimes times) {
+            times.ran(run);
         }
     }
 

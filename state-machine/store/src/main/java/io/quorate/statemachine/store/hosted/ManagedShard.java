@@ -2,10 +2,14 @@ package io.quorate.statemachine.store.hosted;
 
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.wal.apply.IdempotencyLifetime;
 import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.Ordering;
+import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.stripe.StripeCommand;
 import io.quorate.wal.stripe.StripedObjects;
 import java.time.Duration;
@@ -14,6 +18,12 @@ import java.util.concurrent.CompletableFuture;
 
 /** A replica as the rest of its node uses it: what applications may call, and what only Quorate calls. Thread-safe. */
 public interface ManagedShard extends HostedShard {
+    /** Answers a query as part of a call, which a replica of tables reports under the tag. */
+    default CompletableFuture<QueryResult> query(
+            Bytes query, ReadConsistency consistency, Duration timeout, CallTag tag) {
+        return query(query, consistency, timeout);
+    }
+
     /** Fingerprint of the state as it is now; reads all of it. */
     CompletableFuture<StateDigest> digest();
 

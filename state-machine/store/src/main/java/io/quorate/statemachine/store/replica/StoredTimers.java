@@ -15,10 +15,12 @@ import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CallTag;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.SliceLimits;
+import io.quorate.wal.log.TraceParent;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.Inheritance;
 import java.util.ArrayList;
@@ -34,7 +36,7 @@ import java.util.function.Predicate;
  * <pre>
  * key                                      value, big-endian
  * "timers1"                                u64 pending timers, u64 last serial number
- * "timers1/d", u64 due time, u64 serial    u32 length, id, command
+ * "timers1/d", u64 due time, u64 serial    u32 length, id, command; from feature level 14, after 0xff and a {@link TraceParent} if it is traced
  * "timers1/i", id                          u64 due time, u64 serial; then u32 length and routing key, unless that is the id
  * "timers1/s"                              {@link TimerShares}, after a split
  * </pre>
@@ -47,6 +49,7 @@ public final class StoredTimers implements Timers {
     private static final Bytes BY_TIME = Bytes.utf8("timers1/d");
     private static final Bytes BY_ID = Bytes.utf8("timers1/i");
     private static final int TIMER_BYTES = 2 * Long.BYTES;
+    private static final byte TRACED = (byte) 0xff;
 
     /** The number of pending timers, the due time of the first, and the LSN at which a split last divided them. */
     public record Summary(long pending, long nextDueMillis, long dividedAtLsn) {
@@ -107,12 +110,14 @@ public final class StoredTimers implements Timers {
         long[] bytes = {0};
         TimerShares shares = TimerShares.load(system);
         system.scan(BY_TIME, Optional.of(key(BY_TIME, pair(nowMillis + 1, 0))), (key, row) -> {
-            Decoder in = new Decoder("timer", row);
+            Decoder in = untraced(row);
             Bytes id = in.bytes32();
             Bytes timer = key.slice(BY_TIME.length(), TIMER_BYTES);
             LogRecord record = shares.isForeign(timer.longAt(Long.BYTES), () -> routingKey(system, id))
                     ? LogRecord.sessionless(EntryKind.SESSION_TOUCH, timer)
-                    : LogRecord.sessionless(EntryKind.USER, in.rest()).firedBy(timer);
+                    : LogRecord.sessionless(EntryKind.USER, in.rest())
+                            .firedBy(timer)
+                            .tagged(tagOf(row));
             if (mayFire.test(record)) {
                 records.add(record);
                 bytes[0] += row.length();
@@ -126,13 +131,23 @@ public final class StoredTimers implements Timers {
     public static void forEach(StateView system, BiConsumer<Bytes, Bytes> timer) {
         TimerShares shares = TimerShares.load(system);
         system.scan(BY_TIME, Optional.of(BY_ID), (key, row) -> {
-            Decoder in = new Decoder("timer", row);
+            Decoder in = untraced(row);
             Bytes id = in.bytes32();
             if (!shares.isForeign(key.longAt(BY_TIME.length() + Long.BYTES), () -> routingKey(system, id))) {
                 timer.accept(id, in.rest());
             }
             return true;
         });
+    }
+
+    /** Returns a decoder of a row by time, at the timer's id. No length begins with the mark of a trace. */
+    public static Decoder untraced(Bytes row) {
+        int start = row.at(0) == TRACED ? 1 + TraceParent.BYTES : 0;
+        return new Decoder("timer", row.slice(start, row.length() - start));
+    }
+
+    private static CallTag tagOf(Bytes row) {
+        return row.at(0) == TRACED ? new CallTag.Sent(0, Optional.of(TraceParent.decode(row, 1))) : CallTag.NONE;
     }
 
     private static Bytes routingKey(StateView system, Bytes id) {
@@ -191,7 +206,7 @@ public final class StoredTimers implements Timers {
             fired = entry.record()
                     .timer()
                     .flatMap(timer -> rows.get(key(BY_TIME, timer)))
-                    .map(row -> new Decoder("timer", row).bytes32())
+                    .map(row -> untraced(row).bytes32())
                     .map(id -> new Fired(id, routingKey(rows, id)));
             fired.ifPresent(timer -> cancel(timer.id()));
         }
@@ -210,7 +225,7 @@ public final class StoredTimers implements Timers {
         } else if (entry.kind() == EntryKind.SESSION_TOUCH && entry.payload().length() == TIMER_BYTES) {
             // A client can send this kind of record too, so the owner is checked again.
             rows.get(key(BY_TIME, entry.payload()))
-                    .map(row -> new Decoder("timer", row).bytes32())
+                    .map(row -> untraced(row).bytes32())
                     .filter(id -> shares.isForeign(entry.payload().longAt(Long.BYTES), () -> routingKey(rows, id)))
                     .ifPresent(this::cancel);
         }
@@ -249,7 +264,8 @@ public final class StoredTimers implements Timers {
                         fired.get().id(),
                         repeatAtMillis.getAsLong(),
                         entry.payload(),
-                        fired.get().routingKey());
+                        fired.get().routingKey(),
+                        entry.record().trace().flatMap(TraceParent::nextHop));
             }
         }
         return result;
@@ -267,6 +283,11 @@ public final class StoredTimers implements Timers {
 
     @Override
     public void schedule(Bytes id, long dueMillis, Bytes command, Bytes routingKey) {
+        schedule(id, dueMillis, command, routingKey, Optional.empty());
+    }
+
+    @Override
+    public void schedule(Bytes id, long dueMillis, Bytes command, Bytes routingKey, Optional<TraceParent> trace) {
         if (!isAvailable()) {
             throw new LevelTooLowException();
         }
@@ -282,12 +303,9 @@ public final class StoredTimers implements Timers {
         rows.put(
                 key(BY_ID, id),
                 keyed ? new Encoder().raw(timer).bytes32(routingKey).toBytes() : timer);
-        rows.put(
-                key(BY_TIME, timer),
-                new Encoder(Integer.BYTES + (int) bytes)
-                        .bytes32(id)
-                        .raw(command)
-                        .toBytes());
+        Encoder row = new Encoder(Integer.BYTES + (int) bytes);
+        trace.ifPresent(parent -> row.u8(TRACED & 0xff).raw(parent.encode()));
+        rows.put(key(BY_TIME, timer), row.bytes32(id).raw(command).toBytes());
         effects.scheduled(id, timer, command, routingKey);
         nextDueMillis = Math.min(nextDueMillis, due);
         pending++;
