@@ -255,6 +255,8 @@ class RouteTrailTest {
 
         assertThat(nodes.expect(ExitCode.OK, restore).err()).doesNotContain("restores no route");
         assertThat(nodes.run("tables scan back seats")).contains("art");
+        TableClient.of(SHOP, Router.open(client, "back")).call(new Sell("band"));
+        assertThat(sales(tail("back"))).containsExactly("back-a band");
 
         nodes.run("shards split back-a --at g --into back-1,back-2 --yes");
         try (LocalCluster other = cluster("other", 1)) {
