@@ -42,7 +42,8 @@ class ReadmeProgramTest {
         }
         addJar("state-machine/node", "state-machine");
         for (String entry : Build.current().classPath().split(File.pathSeparator)) {
-            if (entry.matches(".*/(ratis-|rocksdbjni|slf4j-api|metrics-core|jackson-|zstd-|lz4-)[^/]*\\.jar")) {
+            if (entry.matches(
+                    ".*/(ratis-|rocksdbjni|slf4j-api|metrics-core|jackson-|zstd-|lz4-|opentelemetry-(api|context|common)-)[^/]*\\.jar")) {
                 link(Path.of(entry));
             }
         }

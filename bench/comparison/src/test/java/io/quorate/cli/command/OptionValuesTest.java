@@ -174,6 +174,8 @@ class OptionValuesTest {
             Map.entry("--workloads", List.of("e", "")),
             Map.entry("--html", FILES_TO_WRITE),
             Map.entry("--input", FILES_TO_READ),
+            Map.entry("--id", List.of("7", "")),
+            Map.entry("--outcome", List.of("slow", "")),
             Map.entry("--sort", List.of("size", "")),
             Map.entry("--route", NAMES),
             Map.entry("--commands", List.of("a b", "")),

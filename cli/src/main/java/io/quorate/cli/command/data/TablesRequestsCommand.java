@@ -1,5 +1,6 @@
 package io.quorate.cli.command.data;
 
+import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.text.TerminalText;
 import io.quorate.statemachine.client.QuorateClient;
@@ -23,7 +24,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** Lists the calls of each request. */
 @Command(
@@ -59,6 +62,17 @@ final class TablesRequestsCommand extends TablesCommand.OnService {
         }
     }
 
+    /** Reads the id of a call or of a trace. */
+    static final class Id implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            if (!text.matches("(\\p{XDigit}{16}){1,2}")) {
+                throw new TypeConversionException("the id of a call has 16 hexadecimal digits, and that of a trace 32");
+            }
+            return text.toLowerCase(Locale.ROOT);
+        }
+    }
+
     /** A request, as JSON. The handler's time is a mean, and the percentile is the bound of a bucket. */
     record Row(
             String request,
@@ -85,6 +99,7 @@ final class TablesRequestsCommand extends TablesCommand.OnService {
     @Option(
             names = "--id",
             paramLabel = "ID",
+            converter = Id.class,
             description = "Shows only the call or the trace with this id, and its stages.")
     private Optional<String> id = Optional.empty();
 
@@ -94,7 +109,11 @@ final class TablesRequestsCommand extends TablesCommand.OnService {
             description = "Lists only the recent calls that are ok (but slow), refused or failed.")
     private Optional<CallEnding.Outcome> outcome = Optional.empty();
 
-    @Option(names = "--limit", paramLabel = "N", description = "The most calls to list. Default: 20")
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            converter = Converters.Count.class,
+            description = "The most calls to list. Default: 20")
     private int limit = 20;
 
     @Override
