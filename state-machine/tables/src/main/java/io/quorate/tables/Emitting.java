@@ -21,6 +21,8 @@ import java.util.function.UnaryOperator;
  * @param passing notes a refusal whose cause will pass
  */
 record Emitting(Layout layout, StateTransaction transaction, Emitter emitter, UnaryOperator<Refusal> passing) {
+    private static final Bytes RESET_KEY = Bytes.utf8(StoredOutbox.RESET_KEY);
+
     static Emitter emitter(
             Layout layout, LogEntry entry, StateTransaction transaction, LongSupplier revision, EmitTimes times) {
         return new Emitter(
@@ -83,6 +85,13 @@ record Emitting(Layout layout, StateTransaction transaction, Emitter emitter, Un
         }
         List<StoredOutbox> outboxes = layout.outboxes().capturing(stored.table());
         Bytes routingKey = RoutingKeys.of(key, stored.table().prefix.length());
+        // Both halves of a split would deliver the events of that key. A row from before the capture can still be
+        // deleted.
+        if (routingKey.equals(RESET_KEY) && transaction.get(key).isEmpty()) {
+            throw Refusal.of(
+                    Refusal.BAD_VALUE,
+                    "the routing key " + StoredOutbox.RESET_KEY + " is reserved in " + stored + ", which is captured");
+        }
         outboxes.forEach(outbox -> check(outbox, routingKey));
         Captures.capture(outboxes, key, emitter, transaction, write);
     }

@@ -94,6 +94,17 @@ class CaptureTest {
     }
 
     @Test
+    void aNewRowCannotHaveTheRoutingKeyOfAReset() {
+        assertThatThrownBy(() -> shelves.call(new Put("quorate.reset", 1, 2)))
+                .isInstanceOf(Refusal.class)
+                .hasMessageContaining("quorate.reset is reserved");
+        assertThat(shelves.call(new Delete("quorate.reset", 1))).isFalse();
+        shelves.call(new Put("quorate.resets", 1, 2));
+
+        assertThat(drain(CHANGES)).extracting(Change::key).containsExactly("quorate.resets");
+    }
+
+    @Test
     void messagesAndTimersEmitChanges() {
         driver.upgrade(3);
         shelves.call(new Send("x", "y", 1));
