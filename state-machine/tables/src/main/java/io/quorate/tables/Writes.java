@@ -164,7 +164,7 @@ public final class Writes extends Reads {
     /**
      * Stores an event for the outbox's consumers.
      *
-     * @throws Refusal if it takes more than 8 MiB, or its routing key more than 32 KiB; or with {@link Refusal#BACKLOG_FULL}, after which a timer or
+     * @throws Refusal if it takes more than 8 MiB, or its routing key more than 100 KiB; or with {@link Refusal#BACKLOG_FULL}, after which a timer or
      *     a message is tried again
      */
     public <E extends Record> void emit(Outbox<E> outbox, E event) {

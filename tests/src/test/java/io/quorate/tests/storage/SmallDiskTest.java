@@ -39,7 +39,7 @@ class SmallDiskTest {
 
     record Note(String name, byte[] body) {}
 
-    record Copy(String name, byte[] body) {}
+    record Copy(byte[] body) {}
 
     sealed interface Call<R> extends Request<R> {}
 
@@ -56,7 +56,7 @@ class SmallDiskTest {
             .outbox(COPIES)
             .command(Churn.class, (it, state) -> {
                 state.put(NOTES, new Note(it.name(), noise(state.random())));
-                state.emit(COPIES, new Copy(it.name(), noise(state.random())));
+                state.emit(COPIES, new Copy(noise(state.random())));
                 state.send(new Mail("to " + it.name(), noise(state.random())));
                 state.schedule(NOTES, new Key(it.name()), Duration.ofMillis(100), new Expire(it.name(), it.body()));
                 return null;

@@ -193,8 +193,8 @@ class OutboxLimitTest {
     void anEventOrAKeyThatNoConsumerCouldGetIsRefused() {
         start(schema());
         assertRefused(new Post("a", 1, 8 << 20), Refusal.BAD_VALUE, "exceeds 8388608 bytes");
-        assertRefused(new Post("a".repeat((32 << 10) + 1), 1, 0), Refusal.BAD_VALUE, "exceeds 32768 bytes");
-        client.call(new Post("a".repeat(32 << 10), 1, 1));
+        assertRefused(new Post("a".repeat((100 << 10) + 1), 1, 0), Refusal.BAD_VALUE, "exceeds 102400 bytes");
+        client.call(new Post("a".repeat(100 << 10), 1, 1));
 
         assertThat(drain()).containsExactly("x");
     }

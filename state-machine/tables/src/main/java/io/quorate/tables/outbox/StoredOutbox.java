@@ -18,10 +18,11 @@ public record StoredOutbox(
     /** The routing key of the event that tells a consumer to begin again. Every shard owns it. */
     public static final String RESET_KEY = "quorate.reset";
 
-    /** An event and its routing key must fit an answer, and the commands of its lease. */
+    /** Such an event still fits an answer. */
     public static final int MAX_EVENT_BYTES = 8 << 20;
 
-    public static final int MAX_KEY_BYTES = 32 << 10;
+    /** Even with each byte escaped, such a routing key fits a command of its lease in an entry of the smallest preset. */
+    public static final int MAX_KEY_BYTES = 100 << 10;
 
     static final String HOLDS = " holds";
     static final String SET_ASIDE = " set aside";
