@@ -64,13 +64,10 @@ final class HandlerTimes {
     }
 
     /** The answer to a watch's read begins as a refusal does. */
-    static Optional<String> codeOf(Optional<Bytes> query, Bytes answer) {
-        Optional<Bytes> refusal = query.isEmpty()
-                ? Optional.of(answer)
-                : QueryAnswers.refusalIn(answer)
-                        .filter(_ -> TracedQuery.decode(CallerQuery.anonymous(query.get()))
-                                .isEmpty());
-        return refusal.map(text -> RefusalText.decode(text.utf8()).code().orElse(WITHOUT_CODE));
+    static Optional<String> codeOf(Bytes query, Bytes answer) {
+        return QueryAnswers.refusalIn(answer)
+                .filter(_ -> TracedQuery.decode(CallerQuery.anonymous(query)).isEmpty())
+                .map(text -> RefusalText.decode(text.utf8()).code().orElse(WITHOUT_CODE));
     }
 
     static Optional<String> nameOf(Layout layout, Bytes request) {

@@ -423,7 +423,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
 
     @Internal
     @Override
-    public final Optional<String> refusalCode(Optional<Bytes> query, Bytes answer) {
+    public final Optional<String> refusalOfQuery(Bytes query, Bytes answer) {
         return HandlerTimes.codeOf(query, answer);
     }
 

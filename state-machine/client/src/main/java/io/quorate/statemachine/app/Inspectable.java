@@ -106,12 +106,8 @@ public interface Inspectable {
     /** Reads a bounded part of the state, under the rules of {@link Application#query}. */
     Report inspect(StateView view);
 
-    /**
-     * Returns the code of a refusal, and nothing else of its text. It is empty for an answer that is no refusal.
-     *
-     * @param query empty if the answer is the refusal of a command
-     */
-    default Optional<String> refusalCode(Optional<Bytes> query, Bytes answer) {
+    /** Returns a code if the answer to a query is a refusal, and nothing else of its text. */
+    default Optional<String> refusalOfQuery(Bytes query, Bytes answer) {
         return Optional.empty();
     }
 

@@ -93,9 +93,8 @@ public record ShardCalls(ShardId shard, Inspectable application, CallLog log) {
         return switch (outcome) {
             case Committed done
             when done.result().refused() ->
-                CallEnding.refused(application
-                        .refusalCode(Optional.empty(), done.result().value())
-                        .orElse("refused"));
+                CallEnding.refused(
+                        application.codeOfRefusal(done.result().value()).orElse("refused"));
             case Committed _, AppendOutcome.LeaderDurable _ -> CallEnding.OK;
             case Rejected rejected -> CallEnding.of(rejected.reason());
             case AppendOutcome.Indeterminate _ -> CallEnding.failed("INDETERMINATE");
@@ -126,7 +125,7 @@ public record ShardCalls(ShardId shard, Inspectable application, CallLog log) {
         CallEnding ending;
         if (failure == null) {
             ending = application
-                    .refusalCode(Optional.of(query), result.value())
+                    .refusalOfQuery(query, result.value())
                     .map(CallEnding::refused)
                     .orElse(CallEnding.OK);
         } else if (!(Completions.cause(failure) instanceof ReadUnavailableException unavailable)) {
