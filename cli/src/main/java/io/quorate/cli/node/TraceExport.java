@@ -10,16 +10,18 @@ import io.opentelemetry.sdk.resources.Resource;
 import io.quorate.statemachine.client.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.NodeBuilder;
 import java.io.Closeable;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Exports a daemon's spans by OTLP, as the standard {@code OTEL_*} variables say. It leaves the global instance of OpenTelemetry to the
  * application. The SDK queues spans for a thread of its own, and drops them if the collector falls behind.
  */
 final class TraceExport implements Closeable {
+    private static final Logger log = LoggerFactory.getLogger(TraceExport.class);
     private static final String PROTOCOL = "http/protobuf";
     private static final Duration LONGEST_FLUSH = Duration.ofSeconds(2);
 
@@ -34,7 +36,7 @@ final class TraceExport implements Closeable {
      *
      * @return what to close after the node
      */
-    static Closeable attachIfConfigured(NodeBuilder node, Map<String, String> environment) throws IOException {
+    static Closeable attachIfConfigured(NodeBuilder node, Map<String, String> environment) {
         boolean wanted = Stream.of(
                         "OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_TRACES_EXPORTER")
                 .anyMatch(name -> !environment.getOrDefault(name, "").isBlank());
@@ -43,7 +45,7 @@ final class TraceExport implements Closeable {
 
     /** Is loaded only if it is used. */
     private static final class Setup {
-        static Closeable attach(NodeBuilder node) throws IOException {
+        static Closeable attach(NodeBuilder node) {
             Resource instance = Resource.create(Attributes.builder()
                     .put("service.instance.id", node.node().value())
                     .build());
@@ -58,7 +60,12 @@ final class TraceExport implements Closeable {
                 node.openTelemetry(sdk);
                 return new TraceExport(sdk);
             } catch (ConfigurationException | IllegalArgumentException e) {
-                throw new IOException("traces cannot be exported as the OTEL_* variables say: " + e.getMessage(), e);
+                // A platform may set these variables for all its processes, and that must not keep a node down.
+                log.warn(
+                        "[{}] no traces are exported, because the OTEL_* variables cannot be followed: {}",
+                        node.node(),
+                        e.getMessage());
+                return () -> {};
             }
         }
 

@@ -30,6 +30,23 @@ class TracesTest {
     }
 
     @Test
+    void nodesServeAlthoughTheirEnvironmentAsksForAnUnsupportedProtocol() throws Exception {
+        try (SpanReceiver collector = new SpanReceiver();
+                BankNodes bank = new BankNodes(
+                        directory,
+                        spec -> spec.withEnv(Map.of(
+                                "OTEL_EXPORTER_OTLP_ENDPOINT",
+                                collector.endpoint(),
+                                "OTEL_EXPORTER_OTLP_PROTOCOL",
+                                "grpc")))) {
+            bank.start(BankJar.build(directory, "bank", source -> source), SuiteEngine.consensus());
+
+            assertThat(bank.transfer(1, 5, "traceparent", header(CALLER)).statusCode())
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
     void aTransferIsOneTraceFromHttpThroughItsMessageToTheOtherShard() throws Exception {
         try (SpanReceiver collector = new SpanReceiver();
                 BankNodes bank = new BankNodes(
