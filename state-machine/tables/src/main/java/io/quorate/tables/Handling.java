@@ -27,8 +27,10 @@ import java.util.stream.Collectors;
  * receiver once the lease may have run out. One thread at a time runs it.
  */
 final class Handling<E extends Record> {
-    /** A receiver that hangs loses its keys to other consumers after this many extensions, which cover twenty leases. */
-    private static final int MAX_EXTENSIONS = 60;
+    /** A receiver that hangs loses its keys to other consumers after the longer of these times. */
+    private static final long MAX_EXTENDED_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private static final int MAX_EXTENDED_LEASES = 20;
 
     private record Failure(EventKey event, Throwable cause) {}
 
@@ -47,7 +49,7 @@ final class Handling<E extends Record> {
         this.leaseNanos = TimeUnit.MILLISECONDS.toNanos(delivery.terms.leaseMillis());
         this.validUntilNanos = leased.askedNanos() + leaseNanos;
         if (expires()) {
-            extendLater(MAX_EXTENSIONS);
+            extendLater();
         }
     }
 
@@ -56,12 +58,13 @@ final class Handling<E extends Record> {
         return leased.lease() != 0 && !OutboxConsumer.isStandIn(leased.shard());
     }
 
-    private void extendLater(int left) {
+    private void extendLater() {
         ended.copy()
                 .completeOnTimeout(null, leaseNanos / 3, TimeUnit.NANOSECONDS)
                 .thenRun(() -> {
-                    if (!ended.isDone() && left > 0) {
-                        extend().whenComplete((_, _) -> extendLater(left - 1));
+                    long longestNanos = Math.max(MAX_EXTENDED_NANOS, MAX_EXTENDED_LEASES * leaseNanos);
+                    if (!ended.isDone() && System.nanoTime() - leased.askedNanos() < longestNanos) {
+                        extend().whenComplete((_, _) -> extendLater());
                     }
                 });
     }

@@ -122,8 +122,8 @@ public final class TableClient {
     /**
      * Returns a client whose relays have another lease, or give up on an event at another point.
      *
-     * @param lease how long the keys of a consumer that has died wait for another one. It is from 1 s to 1 h, and 30 s by default. A relay extends it
-     *     while the receiver works, up to twenty times its length
+     * @param lease how long the keys of a consumer that has died wait for another one. It is from 1 s to 1 h, and 30 s by default, or 3 s for a relay on a leader. A relay extends it
+     *     while the receiver works, for up to ten minutes or twenty times its length, whichever is longer
      * @param maxAttempts an event is set aside when it has failed this often. The default of 100 takes about seven hours
      */
     public TableClient withDelivery(Duration lease, int maxAttempts) {
@@ -294,12 +294,13 @@ public final class TableClient {
     private <E extends Record> ShardListener onLeader(
             Outbox<E> outbox, Receiver<E> receiver, ScheduledExecutorService scheduler) {
         schema.forClients().events(outbox); // Fails now, and not at each election, if the schema lacks the outbox.
+        LeaseTerms own = terms == LeaseTerms.DEFAULT ? LeaseTerms.ON_LEADER : terms;
         return new ShardListener() {
             private Optional<Relay<E>> running = Optional.empty();
 
             @Override
             public void leadershipGained(FencingToken token) {
-                running = Optional.of(Relay.start(new Delivery<>(schema, shards, outbox, receiver, terms), scheduler));
+                running = Optional.of(Relay.start(new Delivery<>(schema, shards, outbox, receiver, own), scheduler));
             }
 
             @Override

@@ -3,6 +3,7 @@ package io.quorate.tests.tables;
 import static io.quorate.tests.tables.JsonConsumer.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.app.ShardListener;
 import io.quorate.tables.TableClient;
 import io.quorate.tables.calls.JsonOutbox;
 import io.quorate.tables.calls.JsonOutbox.Received;
@@ -19,13 +20,18 @@ import io.quorate.tests.kit.ShardDriver;
 import io.quorate.tests.tables.Library.Announce;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.FencingToken;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -188,6 +194,27 @@ class LeaseTest {
 
         assertThat(handled).containsExactlyInAnyOrder("a0", "a1", "a2", "b0", "b1", "c0", "c1", "c2");
         assertThat(setAside()).extracting(SetAside::reason).containsExactly("the lease has expired");
+    }
+
+    @Test
+    void theKeysOfALeadersRelayAreFreeAFewSecondsAfterItHasStopped() throws Exception {
+        announce("a", 1);
+        CompletableFuture<List<Received>> successor = new CompletableFuture<>();
+        try (ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor()) {
+            ShardListener relay = library.relayOnLeader(
+                    Library.NOTICES,
+                    _ -> {
+                        driver.advanceTime(Duration.ofSeconds(4));
+                        successor.complete(consumer.receive());
+                    },
+                    scheduler);
+            FencingToken token = new FencingToken(new UUID(0, 1), 1, 1);
+            relay.leadershipGained(token);
+            successor.get(1, TimeUnit.MINUTES);
+            relay.leadershipLost(token);
+        }
+
+        assertThat(successor.join()).extracting(Received::attempt).containsExactly(2);
     }
 
     @Test
