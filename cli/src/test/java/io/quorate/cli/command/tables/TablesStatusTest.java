@@ -181,6 +181,10 @@ class TablesStatusTest {
             nodes.run("shards remove low --yes");
             assertThat(nodes.run("backup restore " + directory.resolve("place") + " --only low --json"))
                     .contains("[low] may exchange messages");
+
+            nodes.run("shards remove high --yes");
+            assertThat(nodes.run("backup restore " + directory.resolve("place") + " --only book --json"))
+                    .contains("shard low was restored earlier", "[high] may exchange messages");
         }
     }
 }

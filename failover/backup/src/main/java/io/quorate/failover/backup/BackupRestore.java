@@ -139,8 +139,9 @@ final class BackupRestore implements RestoreSource<BackupResult> {
         checkRoom(shards, existing.keySet());
         List<Step> before = new ArrayList<>();
         before.add(() -> verify(shards, giveUp));
-        if (shards.stream()
-                .anyMatch(shard -> !existing.containsKey(shard.saved().name()))) {
+        boolean creates = shards.stream()
+                .anyMatch(shard -> !existing.containsKey(shard.saved().name()));
+        if (creates) {
             before.add(() -> target.nodes().forEach(this::checkNode)); // Placement could choose any of them.
         }
         // From this mark on, the status reports the restore.
@@ -164,8 +165,11 @@ final class BackupRestore implements RestoreSource<BackupResult> {
             after.add(shard::finish);
         }
         if (options.name().isEmpty()) { // A copy under another name is in no route.
-            after.add(() ->
-                    RestoredMessages.warning(calls, withoutTheirRoutes(chosen)).ifPresent(report::warn));
+            // A shard that an earlier restore has finished does not go back with one that is created now.
+            List<SavedShard> together =
+                    creates ? shards.stream().map(RestoredShard::saved).toList() : chosen;
+            after.add(() -> RestoredMessages.warning(calls, withoutTheirRoutes(together))
+                    .ifPresent(report::warn));
         }
         if (!scope.isWhole()) {
             after.add(() -> settings.reportOmitted(scope.omittedRoutes(), !scope.isCopy()));
