@@ -259,6 +259,11 @@ class RouteTrailTest {
         assertThat(sales(tail("back"))).containsExactly("back-a band");
 
         nodes.run("shards split back-a --at g --into back-1,back-2 --yes");
+        nodes.run("shards remove back-b --yes");
+        assertThat(nodes.expect(ExitCode.REFUSED, restore).err()).contains("--only SHARD --as NAME");
+        nodes.run(restore + "-a --as former");
+        assertThat(nodes.run("tables scan former seats")).contains("art");
+        assertThat(nodes.expect(ExitCode.OK, restore + "-b").err()).contains("it has changed since");
         try (LocalCluster other = cluster("other", 1)) {
             other.run(restore + " --independent");
             assertThat(other.run("shards list")).contains("back-a", "back-b").doesNotContain("back-1");

@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Restores zones, routes and the failover policy. It keeps whatever the cluster has set already. */
@@ -49,11 +48,8 @@ record ClusterSettings(ClusterAdmin admin, BackupManifest manifest, BackupReport
             checkRoutes(
                     Map.of(name.value(), route),
                     shards,
-                    "restore onto a new cluster, or restore its shards without the route, with --only "
-                            + route.shards().stream()
-                                    .map(ShardId::value)
-                                    .distinct()
-                                    .collect(Collectors.joining(",")));
+                    "restore onto a new cluster, or restore each of the shards " + route.shards()
+                            + " under another name, with --only SHARD --as NAME");
         }
     }
 
@@ -126,13 +122,15 @@ record ClusterSettings(ClusterAdmin admin, BackupManifest manifest, BackupReport
      * @param routes those of the backup that lead to the restored shards
      */
     void reportOmitted(List<String> routes, boolean replacesOriginal) {
-        Map<String, Route> present = routes().routes();
+        ShardOps.Routes now = routes();
         for (String name : routes) {
-            if (!manifest.routes().get(name).equals(present.get(name))) {
-                report.warn(
-                        "route " + name + " led to "
-                                + manifest.routes().get(name).shards()
-                                + ", and --only restores no route that it does not name; name it, or set it with 'quorate topology apply'");
+            Route saved = manifest.routes().get(name);
+            if (!saved.equals(now.routes().get(name))) {
+                boolean mayBeNamed = now.last().getOrDefault(name, saved).equals(saved);
+                report.warn("route " + name + " led to " + saved.shards()
+                        + ", and --only restores no route that it does not name; "
+                        + (mayBeNamed ? "name it, or set it" : "it has changed since, so check it, and set it")
+                        + " with 'quorate topology apply'");
             }
         }
         boolean hadSettings = !manifest.zones().isEmpty()
