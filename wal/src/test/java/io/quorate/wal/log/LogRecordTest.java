@@ -81,7 +81,7 @@ class LogRecordTest {
 
     /** A flag makes the first bytes of the payload a condition, which random bytes seldom try. */
     @Property(tries = 200)
-    void decodesAnyFlagsToItselfOrRefusesThem(@ForAll("bytes") Bytes payload, @ForAll @IntRange(max = 64) int flags) {
+    void decodesAnyFlagsToItselfOrRefusesThem(@ForAll("bytes") Bytes payload, @ForAll @IntRange(max = 128) int flags) {
         assertDecodedToItselfOrRefused(LogRecord.sessionless(EntryKind.USER, payload), 11, (byte) flags);
     }
 
@@ -98,7 +98,10 @@ class LogRecordTest {
                     .map(plain::fencedBy)
                     .or(() -> found.timer().map(plain::firedBy))
                     .orElse(plain);
-            assertThat(found.keyDigest().map(rebuilt::withKeyDigest).orElse(rebuilt))
+            assertThat(found.keyDigest()
+                            .map(rebuilt::withKeyDigest)
+                            .orElse(rebuilt)
+                            .tracedBy(found.trace()))
                     .isEqualTo(found.calledBy(Optional.empty()));
         } catch (CorruptFormatException expected) {
             assertThat(expected).hasMessageContaining("record");

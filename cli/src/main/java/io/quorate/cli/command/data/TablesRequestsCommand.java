@@ -100,13 +100,14 @@ final class TablesRequestsCommand extends TablesCommand.OnService {
             names = "--id",
             paramLabel = "ID",
             converter = Id.class,
-            description = "Shows only the call or the trace with this id, and its stages.")
+            description =
+                    "Shows only the call or the trace with this id, and its stages. Default: the counts and the recent calls")
     private Optional<String> id = Optional.empty();
 
     @Option(
             names = "--outcome",
             paramLabel = "OUTCOME",
-            description = "Lists only the recent calls that are ok (but slow), refused or failed.")
+            description = "Lists only the recent calls that are ok (but slow), refused or failed. Default: all three")
     private Optional<CallEnding.Outcome> outcome = Optional.empty();
 
     @Option(
