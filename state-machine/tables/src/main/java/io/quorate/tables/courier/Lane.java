@@ -7,6 +7,7 @@ import io.quorate.tables.messages.MessageLedger;
 import io.quorate.tables.messages.SenderChannels;
 import io.quorate.tables.wire.Counts.Peer;
 import io.quorate.tables.wire.Counts.Tally;
+import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Messages.Batch;
 import io.quorate.tables.wire.Messages.Blocked;
 import io.quorate.tables.wire.Messages.Cause;
@@ -72,6 +73,10 @@ final class Lane {
     private Optional<Sent> sent = Optional.empty();
     private Optional<String> obstacle = Optional.empty();
     private boolean congested;
+
+    /** A receiver that a node of release 0.9 leads rejects a message with a trace as malformed. */
+    private boolean dropsTraces;
+
     private Optional<Long> jammedSinceMillis = Optional.empty();
     private int failures;
     private long retryAtMillis = Long.MIN_VALUE;
@@ -163,6 +168,7 @@ final class Lane {
                 .max(Comparator.comparing(tally -> tally.last().id()))
                 .filter(any -> self.isPresent());
         Bytes command = new Deliver(keys, messages, self, before).encode();
+        command = dropsTraces ? Messages.withoutTraces(command) : command;
         Id last = cut ? messages.get(messages.size() - 1).id() : batch.last();
         sent = Optional.of(new Sent(messages, last, receiversLog(), nowMillis, network.append(receiver, command)));
     }
@@ -235,6 +241,10 @@ final class Lane {
         emptyAtLsn = -1;
         if (isTooLarge(outcome) && batch.messages().size() > 1) {
             maxBytes /= 2;
+        } else if (!dropsTraces
+                && isInvalid(outcome)
+                && batch.messages().stream().anyMatch(it -> it.trace().isPresent())) {
+            dropsTraces = true;
         } else {
             fail(receipt, nowMillis);
         }
@@ -260,6 +270,10 @@ final class Lane {
         obstacle = Optional.empty();
         jammedSinceMillis = Optional.empty();
         failures = 0;
+    }
+
+    private static boolean isInvalid(AppendOutcome outcome) {
+        return outcome instanceof AppendOutcome.Rejected rejected && rejected.reason() == RejectReason.INVALID;
     }
 
     static boolean isTooLarge(AppendOutcome outcome) {
