@@ -184,7 +184,11 @@ final class Dispatcher {
                         .with("X-Accel-Buffering", "no");
             }
         }
-        return problem.reply(exchange.changes(), Optional.of(CallTag.text(exchange.id)));
+        // Other routes leave no record, and the repeat of a write gets the same body.
+        boolean hasId =
+                exchange.call.isEmpty() || PortCall.isOne(exchange.call.get().route());
+        return problem.reply(
+                exchange.changes(), Optional.of(CallTag.text(exchange.id)).filter(_ -> hasId));
     }
 
     private CompletableFuture<HttpReply> route(Exchange exchange) {
