@@ -93,7 +93,8 @@ class HttpApiTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        var applications = ApplicationCatalog.of(List.of(HeldKv::new, LogApplication::new, Wallets::new));
+        var applications = ApplicationCatalog.of(
+                List.of(HeldKv::new, LogApplication::new, Wallets::new, OutboxRouteChecks::capturing));
         NodeStarter starter = NodeStarter.servers(node -> QuorateServer.builder(node.applications(applications))
                 .failover()
                 .backups(BackupSettings.directories(List.of(directory.resolve("backups")))));
