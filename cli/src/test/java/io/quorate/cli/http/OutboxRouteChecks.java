@@ -38,6 +38,6 @@ record OutboxRouteChecks(ApiCaller api) {
         api.post("shards", "{'name':'names','application':'capturing','nodes':['n1','n2','n3']}")
                 .expect(201);
         api.post("shards/names/outboxes/changes/resend-rows", "").expect(204);
-        api.delete("shards/names?confirm=names");
+        api.delete("shards/names?confirm=true").expect(204);
     }
 }
