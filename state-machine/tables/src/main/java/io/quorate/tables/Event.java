@@ -36,4 +36,10 @@ public record Event<E>(
     public int hashCode() {
         return id.hashCode();
     }
+
+    /** Returns the same text for each attempt. */
+    @Override
+    public String toString() {
+        return "Event[key=" + key + ", revision=" + revision + ", position=" + position + ", value=" + value + "]";
+    }
 }
