@@ -18,10 +18,11 @@ const SILENCE_MILLIS = 9000;
 /** A stream that ends sooner counts as a failed attempt, so that the pauses keep growing. */
 const STABLE_MILLIS = 1000;
 /**
- * A new watch does not report lost connections for this long. Chromium drops some of a page's first requests when a
- * node asks for a client certificate.
+ * A new watch does not report lost connections for this long, and asks the same node again a few times. Chromium drops
+ * some of a page's first requests when a node asks for a client certificate.
  */
 const START_MILLIS = 5000;
+const REPEATS_AT_START = 3;
 const TOKEN_PAUSE_MILLIS = 2000;
 /** With the first type alone, a node would take the client for an EventSource, and send errors with status 200. */
 const ACCEPT = "text/event-stream, application/problem+json";
@@ -75,6 +76,7 @@ async function keepConnected(
   let rounds = new Rounds(cluster.nodes);
   let hasBeenLive = false;
   const startedAt = Date.now();
+  let repeats = 0;
   for (;;) {
     const node = await rounds.next(signal);
     signal.throwIfAborted();
@@ -97,8 +99,9 @@ async function keepConnected(
     // A shard that was being watched may be a standby only while a hand-over is tried.
     if (failure.temporary || (error.code === "STANDBY" && hasBeenLive)) {
       caller.notRefused();
-      rounds.failed(node, failure);
-      if (!hasBeenLive && error.status === undefined && Date.now() - startedAt < START_MILLIS) continue;
+      const lostAtStart = !hasBeenLive && error.status === undefined && Date.now() - startedAt < START_MILLIS;
+      if (!lostAtStart || ++repeats > REPEATS_AT_START) rounds.failed(node, failure);
+      if (lostAtStart) continue;
     } else if (error.status === 401) {
       caller.refused(error);
       if (!hasBeenLive) continue; // No result can be out of date yet.

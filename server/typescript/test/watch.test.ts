@@ -86,9 +86,15 @@ test("a new watch reports a lost connection only after its first seconds", async
   const stop = new AbortController();
   t.after(() => stop.abort());
   const first = take(client.watch("Mine", TOPIC, stop));
-  (await next()).response.destroy();
-  (await next()).event({ result: ["a"] });
-  assert.deepEqual(await first, ["a"]);
+  const asked: number[] = [];
+  while (asked.length < 4) {
+    const dropped = await next();
+    asked.push(dropped.node);
+    dropped.response.destroy();
+  }
+  const stream = await next();
+  stream.event({ result: ["a"] });
+  assert.deepEqual([asked, stream.node, await first], [[0, 0, 0, 0], 1, ["a"]]);
 
   const second = take(client.watch("Mine", TOPIC, stop));
   const attempt = await next();
