@@ -208,8 +208,8 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
         }
 
         @Override
-        protected CompletableFuture<RouteReading> await(KnownRoute seen, long untilNanos) {
-            return super.await(seen, untilNanos).thenApplyAsync(Function.identity(), call.executor());
+        protected CompletableFuture<RouteReading> await(KnownRoute seen, long untilNanos, boolean repeats) {
+            return super.await(seen, untilNanos, repeats).thenApplyAsync(Function.identity(), call.executor());
         }
 
         @Override

@@ -37,10 +37,14 @@ public abstract class RoutedRequest<T> {
         return refusal;
     }
 
-    /** Waits as {@link RouteCache#another} does. A subclass may limit the waiting requests, or choose the thread on which they go on. */
-    protected CompletableFuture<RouteReading> await(KnownRoute seen, long untilNanos) {
+    /**
+     * Waits as {@link RouteCache#another} does. A subclass may limit the waiting requests, or choose the thread on which they go on.
+     *
+     * @param repeats whether the request is sent again on any route, so that metadata which hangs must not hold it up
+     */
+    protected CompletableFuture<RouteReading> await(KnownRoute seen, long untilNanos, boolean repeats) {
         CompletableFuture<RouteReading> next = routes.another(name, seen, untilNanos);
-        return repeatsOnSameRoute() && untilNanos - routes.nowNanos() > 0
+        return repeats
                 ? next.completeOnTimeout(routes.known(), RouteCache.TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                 : next;
     }
@@ -66,7 +70,7 @@ public abstract class RoutedRequest<T> {
 
     /** Sends the request after one read of the route, because no shard would say that this version is outdated. */
     final CompletableFuture<T> sendAfterRead(KnownRoute doubted) {
-        return await(doubted, routes.nowNanos()).thenCompose(reading -> send(reading.get(name)));
+        return await(doubted, routes.nowNanos(), false).thenCompose(reading -> send(reading.get(name)));
     }
 
     private CompletableFuture<T> sendAgain(KnownRoute refused, CompletableFuture<T> refusal, RouteRetry retry) {
@@ -77,7 +81,7 @@ public abstract class RoutedRequest<T> {
             return giveUp(refusal, retry, routes.known());
         }
         long untilNanos = repeats ? now + RouteCache.POLL_NANOS : waits ? deadlineNanos : now;
-        return await(refused, untilNanos).thenCompose(reading -> {
+        return await(refused, untilNanos, repeats).thenCompose(reading -> {
             KnownRoute next = reading.get(name);
             return repeats || next.version() != refused.version() ? send(next) : giveUp(refusal, retry, reading);
         });

@@ -23,10 +23,10 @@ abstract class RouterRequest<T> extends RoutedRequest<T> {
 
     /** Without room, the request goes on at once with the known route. */
     @Override
-    protected CompletableFuture<RouteReading> await(KnownRoute seen, long untilNanos) {
+    protected CompletableFuture<RouteReading> await(KnownRoute seen, long untilNanos, boolean repeats) {
         WaitingRoom room = router.room();
         return room.enter(bytes)
-                ? super.await(seen, untilNanos).whenComplete((_, _) -> room.leave(bytes))
+                ? super.await(seen, untilNanos, repeats).whenComplete((_, _) -> room.leave(bytes))
                 : CompletableFuture.completedFuture(router.routes().known());
     }
 }

@@ -12,21 +12,24 @@ import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(60)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RouteCacheTest {
     private static final String NAME = "users";
     private static final Route OLD = new HashRing(List.of(new ShardId("a")));
@@ -37,8 +40,13 @@ class RouteCacheTest {
     private final BlockingQueue<CompletableFuture<List<KvEntry>>> reads = new LinkedBlockingQueue<>();
 
     private final AtomicLong nanos = new AtomicLong();
+
+    /** The time that passes with each look at the clock. */
+    private final AtomicLong tick = new AtomicLong();
+
     private final ThreadOwner threads = new ThreadOwner();
-    private final RouteCache cache = new RouteCache(this::read, threads, "routes", Runnable::run, nanos::get);
+    private final RouteCache cache =
+            new RouteCache(this::read, threads, "routes", Runnable::run, () -> nanos.getAndAdd(tick.get()));
 
     private List<KvEntry> read() {
         CompletableFuture<List<KvEntry>> answer = new CompletableFuture<>();
@@ -141,7 +149,7 @@ class RouteCacheTest {
     @Test
     void aRefusedRequestOutlastsAFailedReadAndIsSentOnlyByAnotherRoute() throws InterruptedException {
         List<Route> attempts = new ArrayList<>();
-        CompletableFuture<Route> answer = request(attempts, false).send(known());
+        CompletableFuture<Route> answer = request(attempts::add, false).send(known());
         reads.take().completeExceptionally(DOWN);
         reads.take().complete(stored(OLD));
         reads.take().complete(stored(NEW));
@@ -149,32 +157,40 @@ class RouteCacheTest {
         assertThat(attempts).containsExactly(OLD, NEW);
     }
 
-    @Test
-    void aRequestThatRepeatsOnTheSameRouteGoesOnWithoutTheMetadata() throws InterruptedException {
-        BlockingQueue<Route> attempts = new LinkedBlockingQueue<>();
-        CompletableFuture<Route> answer = request(attempts, true).send(known());
+    /** A tick of a whole poll stands for a thread that pauses while it prepares its wait. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aRequestThatRepeatsOnTheSameRouteGoesOnWithoutTheMetadata(int pollsInATick) throws InterruptedException {
+        tick.set(pollsInATick * RouteCache.POLL_NANOS);
+        List<Route> attempts = new CopyOnWriteArrayList<>();
+        Consumer<Route> expireAtTheSecond = route -> {
+            attempts.add(route);
+            if (attempts.size() == 2) {
+                nanos.set(TimeUnit.DAYS.toNanos(1));
+            }
+        };
+        CompletableFuture<Route> answer = request(expireAtTheSecond, true).send(known());
         CompletableFuture<List<KvEntry>> hanging = reads.take();
-        assertThat(List.of(attempts.take(), attempts.take())).containsOnly(OLD);
-        nanos.set(TimeUnit.DAYS.toNanos(1));
-        assertThat(answer.join()).isEqualTo(OLD);
+        assertThat(answer).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(OLD);
+        assertThat(attempts).containsExactly(OLD, OLD);
         hanging.complete(stored(OLD));
     }
 
     @Test
     void stoppingTheThreadsAnswersWaitingRequestsWithTheirRefusal() throws InterruptedException {
-        CompletableFuture<Route> waiting = request(new ArrayList<>(), false).send(known());
+        CompletableFuture<Route> waiting = request(_ -> {}, false).send(known());
         threads.stop();
         reads.take().complete(stored(OLD));
         assertThat(waiting).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(OLD);
-        assertThat(request(new ArrayList<>(), true).send(known())).isCompletedWithValue(OLD);
+        assertThat(request(_ -> {}, true).send(known())).isCompletedWithValue(OLD);
     }
 
     /** Its answer is the route of its last attempt. The old route leads to a shard that is handing over. */
-    private RoutedRequest<Route> request(Collection<Route> attempts, boolean repeats) {
+    private RoutedRequest<Route> request(Consumer<Route> attempts, boolean repeats) {
         return new RoutedRequest<>(cache, NAME, TimeUnit.DAYS.toNanos(1)) {
             @Override
             protected CompletableFuture<Route> attempt(KnownRoute route) {
-                attempts.add(route.route().orElseThrow());
+                attempts.accept(route.route().orElseThrow());
                 return CompletableFuture.completedFuture(route.route().orElseThrow());
             }
 
