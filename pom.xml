@@ -120,6 +120,8 @@
     <test.jvm.args>${test.common.pool} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1g -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=160m -XX:TieredStopAtLevel=${test.compiler.level}</test.jvm.args>
     <!-- JVMs that run a module's tests side by side. -->
     <test.jvms>2</test.jvms>
+    <!-- A module's tests fail after this time, so that one which hangs is named. The long suites have more. -->
+    <test.seconds>1800</test.seconds>
   </properties>
 
   <dependencyManagement>
@@ -298,6 +300,7 @@
       <id>integration</id>
       <properties>
         <includedTags>integration</includedTags>
+        <test.seconds>7200</test.seconds>
         <test.jvms>3</test.jvms>
         <checkstyle.skip>true</checkstyle.skip>
         <spotless.check.skip>true</spotless.check.skip>
@@ -310,6 +313,7 @@
       <modules><module>bench/peers</module></modules>
       <properties>
         <includedTags>release</includedTags>
+        <test.seconds>7200</test.seconds>
         <checkstyle.skip>true</checkstyle.skip>
         <spotless.check.skip>true</spotless.check.skip>
         <excludedTags>chaos | jmh</excludedTags>
@@ -325,6 +329,7 @@
       <id>chaos</id>
       <properties>
         <includedTags>chaos</includedTags>
+        <test.seconds>0</test.seconds>
         <test.jvms>1</test.jvms>
         <excludedTags>endurance</excludedTags>
         <test.compiler.level>4</test.compiler.level>
@@ -335,6 +340,7 @@
       <id>endurance</id>
       <properties>
         <includedTags>endurance</includedTags>
+        <test.seconds>0</test.seconds>
         <checkstyle.skip>true</checkstyle.skip>
         <spotless.check.skip>true</spotless.check.skip>
         <excludedTags/>
@@ -346,6 +352,7 @@
       <id>faults</id>
       <properties>
         <includedTags>faults</includedTags>
+        <test.seconds>7200</test.seconds>
         <checkstyle.skip>true</checkstyle.skip>
         <spotless.check.skip>true</spotless.check.skip>
         <excludedTags/>
@@ -356,6 +363,7 @@
       <id>jmh</id>
       <properties>
         <includedTags>jmh</includedTags>
+        <test.seconds>0</test.seconds>
         <test.jvms>1</test.jvms>
         <excludedTags/>
         <test.compiler.level>4</test.compiler.level>
@@ -503,6 +511,7 @@
             <excludedGroups>${excludedTags}</excludedGroups>
             <argLine>${test.jvm.args}</argLine>
             <forkCount>${test.jvms}</forkCount>
+            <forkedProcessTimeoutInSeconds>${test.seconds}</forkedProcessTimeoutInSeconds>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <!-- No test, and no process that a test starts, asks a cloud's instance metadata service for credentials or a region. -->
@@ -514,6 +523,7 @@
               <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
               <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
               <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
             </systemPropertyVariables>
           </configuration>
         </plugin>
