@@ -37,6 +37,8 @@ import java.util.stream.Stream;
  * sends nothing before a {@link CountCheck} has found the receiver complete.
  */
 final class Lane {
+    static final long DROP_TRACES_MILLIS = 60_000;
+
     private static final Backoff RETRIES = new Backoff(RETRY_MILLIS, 16 * RETRY_MILLIS);
 
     /** Several rounds of checks fit into this time, also in a large route. */
@@ -74,8 +76,8 @@ final class Lane {
     private Optional<String> obstacle = Optional.empty();
     private boolean congested;
 
-    /** A receiver that a node of release 0.9 leads rejects a message with a trace as malformed. */
-    private boolean dropsTraces;
+    /** A receiver that a node of release 0.9 leads rejects a message with a trace as malformed. Its leader may change. */
+    private long dropsTracesUntilMillis = Long.MIN_VALUE;
 
     private Optional<Long> jammedSinceMillis = Optional.empty();
     private int failures;
@@ -168,7 +170,7 @@ final class Lane {
                 .max(Comparator.comparing(tally -> tally.last().id()))
                 .filter(any -> self.isPresent());
         Bytes command = new Deliver(keys, messages, self, before).encode();
-        command = dropsTraces ? Messages.withoutTraces(command) : command;
+        command = nowMillis < dropsTracesUntilMillis ? Messages.withoutTraces(command) : command;
         Id last = cut ? messages.get(messages.size() - 1).id() : batch.last();
         sent = Optional.of(new Sent(messages, last, receiversLog(), nowMillis, network.append(receiver, command)));
     }
@@ -241,10 +243,10 @@ final class Lane {
         emptyAtLsn = -1;
         if (isTooLarge(outcome) && batch.messages().size() > 1) {
             maxBytes /= 2;
-        } else if (!dropsTraces
+        } else if (batch.atMillis() >= dropsTracesUntilMillis
                 && isInvalid(outcome)
                 && batch.messages().stream().anyMatch(it -> it.trace().isPresent())) {
-            dropsTraces = true;
+            dropsTracesUntilMillis = nowMillis + DROP_TRACES_MILLIS;
         } else {
             fail(receipt, nowMillis);
         }

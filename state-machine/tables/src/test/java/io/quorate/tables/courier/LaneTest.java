@@ -30,6 +30,8 @@ class LaneTest {
             new TupleWriter().string("Credit").string("zoe").toBytes(),
             Optional.of(TraceParent.of("1".repeat(32), "2".repeat(16), 0).encode()));
 
+    private final Lane lane = new Lane(new ShardId("b"), Bytes.EMPTY, 1 << 20, false);
+
     /** Takes batches of one message. Without traces, it answers as a leader of release 0.9 does. */
     private record Receiver(boolean readsTraces, List<Message> received) implements MessageSender.Network {
         @Override
@@ -93,13 +95,12 @@ class LaneTest {
     }
 
     /** Returns what arrives within two attempts. */
-    private static List<Message> deliver(boolean readsTraces) {
+    private List<Message> deliver(boolean readsTraces, long nowMillis) {
         Receiver receiver = new Receiver(readsTraces, new ArrayList<>());
-        Lane lane = new Lane(new ShardId("b"), Bytes.EMPTY, 1 << 20, false);
         Messages.Batch batch = new Messages.Batch(List.of(TRACED), TRACED.id(), false, Optional.empty());
         for (int attempt = 0; attempt < 2 && receiver.received().isEmpty(); attempt++) {
-            lane.send(lane.cursor(), batch, new ShardId("a"), 1, 0, receiver);
-            lane.finish(0, _ -> {});
+            lane.send(lane.cursor(), batch, new ShardId("a"), 1, nowMillis, receiver);
+            lane.finish(nowMillis, _ -> {});
         }
         assertThat(lane.obstacle()).isEmpty();
         return receiver.received();
@@ -107,7 +108,13 @@ class LaneTest {
 
     @Test
     void aMessageLosesItsTraceOnlyForAReceiverThatRejectsThat() {
-        assertThat(deliver(true)).containsExactly(TRACED);
-        assertThat(deliver(false)).containsExactly(new Message(TRACED.origin(), TRACED.id(), 0, TRACED.request()));
+        assertThat(deliver(true, 0)).containsExactly(TRACED);
+        assertThat(deliver(false, 0)).containsExactly(new Message(TRACED.origin(), TRACED.id(), 0, TRACED.request()));
+    }
+
+    @Test
+    void tracesArriveAgainAfterTheReceiverWasUpgraded() {
+        deliver(false, 0);
+        assertThat(deliver(true, Lane.DROP_TRACES_MILLIS)).containsExactly(TRACED);
     }
 }
