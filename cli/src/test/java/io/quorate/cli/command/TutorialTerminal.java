@@ -19,7 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class TutorialTerminal implements AutoCloseable {
     private static final String QUORATE = """
-            case "$*" in node*|dev*|*--timeout*) ;; *) set -- "$@" --timeout 2m ;; esac
+            case "$*" in node*|dev*|certs*|*--timeout*) ;; *) set -- "$@" --timeout 2m ;; esac
             exec java --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \\
               -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m %s "$@"
             """.formatted(Main.class.getName());
@@ -30,11 +30,13 @@ public final class TutorialTerminal implements AutoCloseable {
             """;
 
     private final String host = "127.7." + ThreadLocalRandom.current().nextInt(256) + ".1";
+    private final Path directory;
     private final Path screen;
     private final Process bash;
     private int blocks;
 
     public TutorialTerminal(Path directory) throws IOException {
+        this.directory = directory;
         Path programs = Files.createDirectory(directory.resolve("bin"));
         install(programs.resolve("quorate"), QUORATE);
         install(programs.resolve("mvn"), MAVEN);
@@ -48,7 +50,17 @@ public final class TutorialTerminal implements AutoCloseable {
         environment.put("PATH", programs + ":" + jdk + ":" + System.getenv("PATH"));
         environment.put("CLASSPATH", absoluteClassPath());
         environment.put("QUORATE_SERVER", host + ":7001");
+        environment.put("clone", Path.of("..").toAbsolutePath().normalize().toString());
         bash = builder.start();
+    }
+
+    /** Returns the address that stands for 127.0.0.1 in all blocks and files. */
+    public String host() {
+        return host;
+    }
+
+    public void save(String file, String text) throws IOException {
+        Files.writeString(directory.resolve(file), text.replace("127.0.0.1", host));
     }
 
     /** Runs a block, and returns its standard output and standard error. */

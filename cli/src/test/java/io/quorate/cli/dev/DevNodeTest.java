@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gives a running node one build after another. TutorialTest does so with tables, through the command. */
+/** Gives a running node one build after another. TutorialStepsTest does so with tables and the command. */
 @Tag("release")
 class DevNodeTest {
     private static final ShardId SHARD = new ShardId("sum-1");

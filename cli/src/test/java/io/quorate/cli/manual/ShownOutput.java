@@ -13,7 +13,7 @@ import java.util.Map;
 public record ShownOutput(String text) {
     /** What changes from run to run, each with the text that stands for it. Earlier patterns are replaced first. */
     private static final List<Map.Entry<String, String>> VARYING = List.of(
-            Map.entry("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}|\\b\\p{XDigit}{16}\\b", "ID"),
+            Map.entry("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}|\\b(\\p{XDigit}{16}){1,2}\\b", "ID"),
             Map.entry("(?<=[a-z]-)\\p{XDigit}{12}\\b", "OPERATION"),
             Map.entry("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z", "TIME"),
             Map.entry("127\\.\\d+\\.\\d+\\.\\d+:\\d+", "ADDRESS"),

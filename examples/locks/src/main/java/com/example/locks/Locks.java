@@ -1,5 +1,7 @@
 package com.example.locks;
 
+import io.quorate.tables.Outbox;
+import io.quorate.tables.Page;
 import io.quorate.tables.Refusal;
 import io.quorate.tables.Request;
 import io.quorate.tables.Schema;
@@ -27,20 +29,58 @@ public final class Locks extends TableApplication {
 
     record Renew(String lock, long token, int seconds) implements Call<Lease> {}
 
+    record Take(String lock, int seconds) implements Call<Lease> {}
+
+    record GiveBack(String lock) implements Call<Boolean> {}
+
+    record Board() implements Call<Page<Lease>> {}
+
+    static final Outbox<Lease> EXPIRED = Outbox.of("expired", Lease.class);
+
     static final Table<Key, Lease> LEASES = Table.of("leases", Key.class, Lease.class);
 
     static final Schema SCHEMA = Schema.builder("locks", Call.class)
             .table(LEASES)
             .command(Acquire.class, Locks::acquire)
             .command(Release.class, Locks::release)
-            .timer(Expire.class, (it, state) -> state.delete(LEASES, new Key(it.lock())))
+            .timer(Expire.class, Locks::expire)
             .query(Holder.class, (it, state) -> state.get(LEASES, new Key(it.lock())))
             .version(2)
             .command(Renew.class, (it, state) -> expireAfter(it.seconds(), held(it.lock(), it.token(), state), state))
+            .version(3)
+            .outbox(EXPIRED)
+            .command(Take.class, Locks::take)
+            .command(GiveBack.class, Locks::giveBack)
+            .queryAll(Board.class, (it, state) -> state.page(LEASES.all(), Optional.empty(), 100), Page::merge)
             .build();
 
     public Locks() {
         super(SCHEMA);
+    }
+
+    private static Lease take(Take request, Writes state) {
+        String owner = state.caller().name().orElseThrow(() -> new Refusal("sign in first"));
+        if (request.seconds() < 1 || request.seconds() > 3600) {
+            throw new Refusal("a lease lasts from 1 to 3600 seconds");
+        }
+        return acquire(new Acquire(request.lock(), owner, request.seconds()), state);
+    }
+
+    private static boolean giveBack(GiveBack request, Writes state) {
+        Key key = new Key(request.lock());
+        Optional<Lease> current = state.get(LEASES, key);
+        if (current.isEmpty() || !state.caller().is(current.get().owner())) {
+            throw new Refusal("you do not hold that lock");
+        }
+        return state.delete(LEASES, key);
+    }
+
+    private static boolean expire(Expire request, Writes state) {
+        Key key = new Key(request.lock());
+        if (state.version() >= 3) {
+            state.get(LEASES, key).ifPresent(lease -> state.emit(EXPIRED, lease));
+        }
+        return state.delete(LEASES, key);
     }
 
     private static Lease acquire(Acquire request, Writes state) {

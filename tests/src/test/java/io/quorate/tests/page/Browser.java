@@ -47,6 +47,11 @@ final class Browser implements AutoCloseable {
         this("MAP " + host + " 127.0.0.1, ", true);
     }
 
+    /** Opens a browser that also reaches another loopback address. */
+    static Browser reaching(String address) throws IOException {
+        return new Browser("EXCLUDE " + address + ", ", false);
+    }
+
     private Browser(String hostRules, boolean anyCertificate) throws IOException {
         ChromeOptions options = new ChromeOptions()
                 .setBinary(onPath("chromium", PACKAGES))
@@ -151,6 +156,17 @@ final class Browser implements AutoCloseable {
 
     void press(CharSequence... keys) {
         new Actions(driver).sendKeys(keys).perform();
+    }
+
+    /** Fills in the forms that the npm package oidc-provider has for development. */
+    void signInAtProvider(String name) {
+        click("input[name=login]");
+        press(name);
+        click("input[name=password]");
+        press("any");
+        click("button[type=submit]");
+        awaitText("h1", "Authorize");
+        click("button[type=submit]");
     }
 
     void tabTo(String selector) {

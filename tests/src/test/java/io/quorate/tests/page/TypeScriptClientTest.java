@@ -180,13 +180,7 @@ class TypeScriptClientTest {
 
     private static void signIn(String name, Browser browser) {
         browser.open(PAGE, "/");
-        browser.click("input[name=login]");
-        browser.press(name);
-        browser.click("input[name=password]");
-        browser.press("any");
-        browser.click("button[type=submit]");
-        browser.awaitText("h1", "Authorize");
-        browser.click("button[type=submit]");
+        browser.signInAtProvider(name);
     }
 
     private static void awaitWatches(Browser browser, String text) {

@@ -14,14 +14,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A collector on loopback, which decodes OTLP with OpenTelemetry's own classes. */
-final class SpanReceiver implements AutoCloseable {
+public final class SpanReceiver implements AutoCloseable {
     private final HttpServer server;
     private final List<Span> spans = new CopyOnWriteArrayList<>();
     private final AtomicInteger unanswered = new AtomicInteger();
     private volatile boolean hangs;
 
     SpanReceiver() throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    }
+
+    public SpanReceiver(InetSocketAddress address) throws IOException {
+        server = HttpServer.create(address, 0);
         server.createContext("/v1/traces", this::receive);
         server.start();
     }
@@ -52,17 +56,17 @@ final class SpanReceiver implements AutoCloseable {
         return unanswered.get();
     }
 
-    List<Span> all() {
+    public List<Span> all() {
         return spans;
     }
 
-    List<Span> childrenOf(String spanId) {
+    public List<Span> childrenOf(String spanId) {
         return spans.stream()
                 .filter(span -> hex(span.getParentSpanId()).equals(spanId))
                 .toList();
     }
 
-    static String hex(ByteString id) {
+    public static String hex(ByteString id) {
         return HexFormat.of().formatHex(id.toByteArray());
     }
 
