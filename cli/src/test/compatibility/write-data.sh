@@ -8,6 +8,7 @@
 # the tables, archives, backups and standbys of release 0.7, level-13 the counts of messages, their losses and corrected rows,
 # 491cf1a4 the messages and the backfill of release 0.8, and f9362398 the callers, journals, renames and drops of release 0.9.
 # f9362398-moves has the moves of replicas that release 0.9 left unfinished; give it the BUILD f9362398.
+# level-14 has the users, idempotency keys, outboxes, captures, traces, origins, cursors and purges of feature level 14.
 # Any other NAME needs a program in writer, and a line of its own below.
 set -eu
 
@@ -39,6 +40,11 @@ case $name in
             Purses Parcels Stalls Shelves
         ;;
     f9362398-moves) main=UnfinishedMoves applications=Turnstile && set -- WriteData EngineData OperationsData UnfinishedMoves Turnstile ;;
+    level-14)
+        main=LevelFourteenData applications=Workshop
+        set -- WriteData EngineData OperationsData LevelFourteenData Checks OriginData OutboxData RowData PurgeData UserData \
+            LastingCertificates Workshop
+        ;;
     *) echo "write-data.sh: no program writes the fixture $name. Add one to writer, and name it in this script." >&2 && exit 2 ;;
 esac
 for class; do
@@ -55,7 +61,7 @@ jar=$(cat "$work/libraries"):$jar
 # The nodes need the merge function on their class path, and the applications in a jar of their own.
 tests=$here/../java/io/quorate/cli/compatibility
 "${bin}javac" -proc:none -cp "$jar" -d "$work/writer" "$@" "$here/../programs/AccountBook.java" \
-    "$tests/DataProbe.java" "$tests/JsonMatch.java" "$tests/LetterUnion.java" "$tests/LogDigest.java"
+    "$tests/DataProbe.java" "$tests/HttpProbe.java" "$tests/JsonMatch.java" "$tests/LetterUnion.java" "$tests/LogDigest.java"
 mkdir -p "$work/tally/META-INF/services" "$work/tally/fixture"
 services=$work/tally/META-INF/services/io.quorate.statemachine.app.Application
 for class in $applications; do

@@ -35,6 +35,8 @@ import tools.jackson.databind.json.JsonMapper;
  * entry SHARD WORD LSN ADDRESSES    the LSN and the checksum of the first entry from that LSN on that contains the word
  * facts FILE                        the shards and the lost nodes in a copy of a node's FACTS
  * lines FILE                        a file of JSON lines, as an array
+ * post URL [JSON OPTION...]         the status and the body of an HTTP response; see {@link HttpProbe#post}
+ * consume URL COUNT                 the events of an outbox, which are then acknowledged; it waits for that many
  * </pre>
  */
 public final class DataProbe {
@@ -52,6 +54,8 @@ public final class DataProbe {
                 case "entry" -> entry(new ShardId(words[1]), words[2], new Lsn(Long.parseLong(words[3])), words[4]);
                 case "facts" -> facts(Path.of(words[1]));
                 case "lines" -> JSON.readTree("[" + String.join(",", Files.readAllLines(Path.of(words[1]))) + "]");
+                case "post" -> post(words[1], List.of(words).subList(2, words.length));
+                case "consume" -> HttpProbe.consume(words[1], Integer.parseInt(words[2]));
                 default -> throw new IllegalArgumentException("there is no probe named " + words[0]);
             };
             // A number has the same node type as in a recorded answer only after it is parsed.
@@ -103,6 +107,12 @@ public final class DataProbe {
             }
             return Map.of();
         }
+    }
+
+    private static HttpProbe.Answer post(String url, List<String> rest) throws IOException {
+        return rest.isEmpty()
+                ? HttpProbe.post(url, "", rest)
+                : HttpProbe.post(url, rest.getFirst(), rest.subList(1, rest.size()));
     }
 
     private static QuorateClient client(String addresses) {

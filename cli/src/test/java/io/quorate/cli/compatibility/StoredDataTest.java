@@ -81,6 +81,9 @@ class StoredDataTest {
     /** The data of feature level 13. */
     private static final Path LEVEL_THIRTEEN = Baselines.DIRECTORY.resolve("level-13/data.zip");
 
+    /** The data of feature level 14. */
+    private static final Path LEVEL_FOURTEEN = Baselines.DIRECTORY.resolve("level-14/data.zip");
+
     /** Each has what its release added. */
     static List<Path> fixtures() throws IOException {
         return Baselines.named("data.zip").stream()
@@ -96,7 +99,8 @@ class StoredDataTest {
                                         RELEASE_NINE,
                                         UNFINISHED_MOVES,
                                         LEVEL_ELEVEN,
-                                        LEVEL_THIRTEEN)
+                                        LEVEL_THIRTEEN,
+                                        LEVEL_FOURTEEN)
                                 .contains(zip))
                 .toList();
     }
@@ -158,6 +162,12 @@ class StoredDataTest {
     @Tag("integration")
     void theMovesThatRelease09LeftUnfinishedEndOnTheNodesThatItChose() throws IOException {
         runChecks(UNFINISHED_MOVES);
+    }
+
+    @Test
+    @Tag("integration")
+    void theUsersKeysOutboxesTracesAndPurgesOfFeatureLevelFourteenKeepTheirMeaning() throws IOException {
+        runChecks(LEVEL_FOURTEEN);
     }
 
     @Test
