@@ -87,10 +87,13 @@ class PlantedHandOverBugsTest {
                 .contains("Assertion");
     }
 
-    /** The five rules, the runner's own two, and each condition that keeps a late change from taking effect. */
+    /**
+     * The five rules, the runner's own two, and each condition that keeps a late change from taking effect. With the first bug, a write
+     * just before the seal is lost, or else it reaches a half, which can then not be promoted. The seeds decide which comes first.
+     */
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
-            operations.handover.ShardSplit # source.demote(before)), read(() -> { LogState last = source.checkedState(); if (!last.standby()) # NOTHING), read(() -> { LogState last = source.checkedState(); if (false) # NO_SILENT_LOSS
+            operations.handover.ShardSplit # source.demote(before)), read(() -> { LogState last = source.checkedState(); if (!last.standby()) # NOTHING), read(() -> { LogState last = source.checkedState(); if (false) # NO_SILENT_LOSS|(?s)THERE_IS_A_WAY_ON.*ends with another entry
             operations.handover.ShardSplit # inherited, last.featureLevel() # inherited, 9 # ONE_WRITABLE_SIDE
             operations.handover.SplitAbort # ifUnsealed(source::cancelDemotion) # NOTHING # takes no writes
             operations.handover.StandbySwitchover # confirmAfter(primary.state(), primary::cancelDemotion) # NOTHING # takes no writes
@@ -108,7 +111,7 @@ class PlantedHandOverBugsTest {
                 before,
                 after);
 
-        assertThat(OPERATIONS.failureOf(RANDOM, bug, directory)).contains(report);
+        assertThat(OPERATIONS.failureOf(RANDOM, bug, directory)).containsPattern(report);
     }
 
     @Test
