@@ -64,6 +64,7 @@ record PatchedTestRun(String module, String className) {
                     .isTrue();
             return Files.readString(directory.resolve(FAILURE));
         } finally {
+            run.descendants().forEach(ProcessHandle::destroyForcibly);
             run.destroyForcibly();
         }
     }

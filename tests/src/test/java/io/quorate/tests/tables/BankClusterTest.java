@@ -125,12 +125,12 @@ class BankClusterTest {
             assertThat(route.shards()).hasSize(4);
             // A credit may leave a refund in a shard that was counted before it. A refund sends nothing.
             await().atMost(TIMEOUT).until(() -> pending() == 0 && pending() == 0);
-            await().atMost(TIMEOUT).until(() -> watching.isDone() || watched.contains(expected.get(SAVINGS)));
-            assertThat(watching).isNotDone();
-            assertThat(watched).isSorted().doesNotHaveDuplicates();
             assertThat(balances()).as("the balances").isEqualTo(expected);
             assertThat(balances().values().stream().mapToLong(Long::longValue).sum())
                     .isEqualTo(expected.size() * OPENING_CENTS);
+            await().atMost(TIMEOUT).until(() -> watching.isDone() || watched.contains(expected.get(SAVINGS)));
+            assertThat(watching).isNotDone();
+            assertThat(watched).isSorted().doesNotHaveDuplicates();
         }
     }
 
