@@ -10,6 +10,10 @@ import io.quorate.failover.operations.handover.ShardSplit;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.statemachine.route.RouteCache;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -197,9 +201,30 @@ class RoutesOverHttpTest {
                 .forEach(read -> read.join().expect(200, "1"));
         second.get("shards/gaps/keys?consistency=eventual").expect(200);
         second.get("shards/gaps/keys").expect(503, "METADATA_UNAVAILABLE");
+        awaitTheEndOfRouteReads();
         nodes.start(1);
         first = ApiCaller.of(nodes, "n1");
         await().atMost(TIMEOUT).until(() -> first.get("shards/list/keys").status() == 200);
+    }
+
+    /** A read of n2 that outlasted the outage would succeed, and n2 would then read the routes again before its next request. */
+    private void awaitTheEndOfRouteReads() {
+        CompletableFuture<RouteCache> routes = new CompletableFuture<>();
+        NodeModules.attach(nodes.node("n2"), new NodeModule() {
+            @Override
+            public void start(ModuleContext node) {
+                routes.complete(node.offered(RouteCache.class).orElseThrow());
+            }
+
+            @Override
+            public void stop() {}
+        });
+        for (String read : List.of("the running read", "the one behind it")) {
+            assertThat(routes.thenCompose(cache -> cache.notOlderThan(0)))
+                    .as(read)
+                    .succeedsWithin(TIMEOUT)
+                    .matches(reading -> reading.failure().isPresent());
+        }
     }
 
     private static List<String> keysOf(ApiCaller node, String name) {
