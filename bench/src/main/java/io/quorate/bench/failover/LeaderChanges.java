@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 /** Transfers leadership and kills leaders of any system, while a client writes every millisecond. */
 public final class LeaderChanges implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
-    private static final Duration BEFORE_TRANSFER = Duration.ofMillis(800);
+    private static final Duration BEFORE_CHANGE = Duration.ofMillis(800);
     private static final Duration CATCH_UP_POLL = Duration.ofMillis(200);
     private static final Duration AFTER_CHANGE = Duration.ofMillis(200);
 
@@ -30,6 +30,13 @@ public final class LeaderChanges implements AutoCloseable {
     private final AuditedWriter writer;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("steady-writer"));
+    private volatile boolean writing = true;
+
+    /** Runs before a kill, while the client sends no writes. */
+    public interface BeforeKill {
+        /** @param kill its number, from 1 */
+        void run(int kill) throws InterruptedException;
+    }
 
     /**
      * The longest time between two acknowledgements in each round.
@@ -54,7 +61,13 @@ public final class LeaderChanges implements AutoCloseable {
         this.processes = processes;
         this.clock = clock;
         this.writer = writer;
-        timer.scheduleAtFixedRate(writer::write, 0, 1, TimeUnit.MILLISECONDS);
+        timer.scheduleAtFixedRate(this::write, 0, 1, TimeUnit.MILLISECONDS);
+    }
+
+    private void write() {
+        if (writing) {
+            writer.write();
+        }
     }
 
     public Gaps transfers(int rounds) throws InterruptedException {
@@ -62,7 +75,7 @@ public final class LeaderChanges implements AutoCloseable {
         long failedBefore = writer.failed();
         int missed = 0;
         for (int round = 0; round < rounds; round++) {
-            pause(BEFORE_TRANSFER);
+            pause(BEFORE_CHANGE);
             int target = (cluster.leader() + 1) % KeyValueCluster.SERVERS;
             disturb(() -> cluster.transferTo(target));
             gaps.add(gapMillis());
@@ -72,11 +85,16 @@ public final class LeaderChanges implements AutoCloseable {
     }
 
     /** Restarts each killed leader once writes succeed again. A round lasts for the interval, and until that server has caught up. */
-    public Gaps kills(int rounds, Duration interval) throws IOException, InterruptedException {
+    public Gaps kills(int rounds, Duration interval, BeforeKill before) throws IOException, InterruptedException {
         List<Double> gaps = new ArrayList<>();
         long failedBefore = writer.failed();
-        awaitWrites();
         for (int round = 0; round < rounds; round++) {
+            writing = false;
+            before.run(round + 1);
+            writing = true;
+            pause(BEFORE_CHANGE);
+            // An acknowledgement ends the time without writes, which must not count as a gap.
+            awaitWrites();
             ChildProcess leader = processes.processes().get(cluster.leader());
             long end = clock.nanoTime() + interval.toNanos();
             disturb(leader::kill);

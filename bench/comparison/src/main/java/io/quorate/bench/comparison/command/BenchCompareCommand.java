@@ -18,6 +18,7 @@ import io.quorate.bench.comparison.trial.ComparedSystem;
 import io.quorate.bench.comparison.trial.LedgerComparison;
 import io.quorate.bench.comparison.trial.LedgerPlan;
 import io.quorate.bench.comparison.trial.LedgerResult;
+import io.quorate.bench.comparison.trial.RunningLedgers;
 import io.quorate.bench.comparison.trial.TrialResult;
 import io.quorate.bench.quorate.NodeSettings;
 import io.quorate.bench.workload.KeyDistribution;
@@ -35,6 +36,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -379,10 +381,15 @@ final class BenchCompareCommand implements Callable<Integer> {
                 nodeSettings,
                 NodeSettings.memoryBytes(nodeSettings, nodes.arguments()),
                 tables);
-        LedgerComparison comparison = new LedgerComparison(
-                plan, chosen, system -> nodes.launch(system + "-ledger").processes(), output::progress);
-        LedgerResult result =
-                LedgerComparison.run(List.of(comparison), machine()).get(0);
+        LedgerResult result;
+        try (RunningLedgers ledgers = RunningLedgers.of(
+                plan,
+                Optional.empty(),
+                system -> nodes.launch(system + "-ledger").processes(),
+                output::progress)) {
+            LedgerComparison comparison = new LedgerComparison(plan, chosen, plan.callerLoads(), ledgers);
+            result = LedgerComparison.run(List.of(comparison), machine()).getFirst();
+        }
         output.print(LedgerReport.text(result), Output.toJson(result), () -> LedgerReport.html(result));
         return (result.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED).status();
     }
@@ -444,8 +451,10 @@ final class BenchCompareCommand implements Callable<Integer> {
                 if (system.supports(state) && !plan.phasesWith(state).isEmpty()) {
                     String directory =
                             nodes.directory(system + "-" + state + suffix).toString();
-                    trials.addAll(new CompareTrial(system, state, plan, /* windows= */ 1, directory, nodes.keep())
-                            .run(output::progress));
+                    CompareTrial trial = new CompareTrial(
+                            system, state, plan, /* windows= */ 1, /* leadInMillis= */ 0, directory, nodes.keep());
+                    trials.addAll(
+                            CompareTrial.run(List.of(trial), output::progress).getFirst());
                 }
             }
         }

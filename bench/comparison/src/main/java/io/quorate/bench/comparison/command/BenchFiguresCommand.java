@@ -10,11 +10,11 @@ import io.quorate.bench.command.BenchNodes;
 import io.quorate.bench.command.MeasuringCommand;
 import io.quorate.bench.comparison.peer.PeerServers;
 import io.quorate.bench.comparison.peer.PostgresInstall;
-import io.quorate.bench.comparison.peer.PostgresServers;
 import io.quorate.bench.comparison.report.CompareTables;
 import io.quorate.bench.comparison.report.HeadlinePlot;
 import io.quorate.bench.comparison.report.HeadlineReport;
 import io.quorate.bench.comparison.report.LedgerReport;
+import io.quorate.bench.comparison.trial.CallerLoad;
 import io.quorate.bench.comparison.trial.CompareConditions;
 import io.quorate.bench.comparison.trial.ComparePhase;
 import io.quorate.bench.comparison.trial.ComparePlan;
@@ -25,7 +25,7 @@ import io.quorate.bench.comparison.trial.ComparedSystem;
 import io.quorate.bench.comparison.trial.LedgerComparison;
 import io.quorate.bench.comparison.trial.LedgerPlan;
 import io.quorate.bench.comparison.trial.LedgerResult;
-import io.quorate.bench.comparison.trial.PostgresLedger;
+import io.quorate.bench.comparison.trial.RunningLedgers;
 import io.quorate.bench.comparison.trial.TrialResult;
 import io.quorate.bench.measure.BenchResult;
 import io.quorate.bench.quorate.NodeSettings;
@@ -58,7 +58,7 @@ import picocli.CommandLine.Spec;
             "Measures the headline figures, and writes their table and plot.",
             "",
             "It measures the ledger on tables, with default memory, with JSON and one caller, and with half of the ledger's size; then appends without a state machine,"
-                    + " one writer, linearizable reads and five kills of the leader. That takes under an hour on two cores. The files"
+                    + " one writer, linearizable reads and five kills of the leader. The systems of each row take turns. That takes about an hour on two cores. The files"
                     + " are written after each part.",
             "",
             "The command fails if a system does not finish, loses an acknowledged write, reads a wrong value, or has a wrong sum."
@@ -152,21 +152,12 @@ final class BenchFiguresCommand extends MeasuringCommand {
         }
         Optional<PostgresInstall> postgres = PostgresInstall.find(Optional.ofNullable(postgresBin));
         List<String> versions = peerVersions(postgres);
-        LedgerPlan roomy = ledgerPlan(Map.of(), /* tables= */ true);
+        LedgerPlan roomy = ledgerPlan(Map.of(), /* tables= */ true, distributions);
         setup = setup(versions, roomy);
         publish(HeadlineReport.empty(now() + ": " + setup, systems));
 
-        // With default memory, the servers of a third system would take the page cache that SOFAJRaft reads its tables
-        // in.
-        measureLedgers(new Ledger("-ledger-default", roomy, chosen(RAFT, SOFAJRAFT)));
-        if (systems.contains(POSTGRESQL)) {
-            measurePostgres(postgres.orElseThrow(), roomy);
-        }
-        measureLedgers(new Ledger("-ledger-default-paxos", roomy, chosen(PAXOS)));
-        Map<String, String> half = Map.of("memory", Math.max(LEAST_MEMORY_MIB, (ledgerBytes / 2) >> 20) + "MiB");
-        measureLedgers(
-                new Ledger("-ledger", ledgerPlan(half, /* tables= */ true), chosen(RAFT, PAXOS, SOFAJRAFT)),
-                new Ledger("-ledger-bytes", ledgerPlan(half, /* tables= */ false), chosen(RAFT)));
+        measurePairs(roomy, postgres);
+        measureWithHalfTheMemory();
         measurePhases("-appends", ComparedState.NONE, ComparePhase.WARM, ComparePhase.WARM_256);
         measurePhases(
                 "-phases",
@@ -182,42 +173,64 @@ final class BenchFiguresCommand extends MeasuringCommand {
         return systems.stream().filter(List.of(able)::contains).toList();
     }
 
-    /** @param suffix ends the names of its files and directories */
-    private record Ledger(String suffix, LedgerPlan plan, List<ComparedSystem> systems) {}
-
-    /** The systems of all these ledgers take turns. */
-    private void measureLedgers(Ledger... wanted) throws IOException, InterruptedException {
-        List<Ledger> ledgers =
-                Stream.of(wanted).filter(ledger -> !ledger.systems().isEmpty()).toList();
-        if (ledgers.isEmpty()) {
-            return;
-        }
-        List<LedgerComparison> comparisons = ledgers.stream()
-                .map(ledger -> new LedgerComparison(
-                        ledger.plan(),
-                        ledger.systems(),
-                        system -> nodes.launch(system + ledger.suffix()).processes(),
-                        line -> output.note(ledger.suffix().substring(1) + ", " + line)))
+    /** With default memory, the servers of a third system would displace the page cache. So Raft stays up, and meets the others one by one. */
+    private void measurePairs(LedgerPlan roomy, Optional<PostgresInstall> postgres)
+            throws IOException, InterruptedException {
+        List<ComparedSystem> others = Stream.of(SOFAJRAFT, POSTGRESQL, PAXOS)
+                .filter(systems::contains)
                 .toList();
-        List<LedgerResult> results = LedgerComparison.run(comparisons, setup);
-        for (int i = 0; i < ledgers.size(); i++) {
-            write(ledgers.get(i).suffix() + ".json", Output.toJson(results.get(i)));
-            write(ledgers.get(i).suffix() + ".txt", LedgerReport.text(results.get(i)));
-            publish(report.with(results.get(i)));
+        try (RunningLedgers ledgers = ledgers("-ledger-default", roomy, postgres)) {
+            for (ComparedSystem other : others.isEmpty() ? chosen(RAFT) : others) {
+                List<ComparedSystem> pair = chosen(RAFT, other);
+                LedgerPlan plan = other == POSTGRESQL
+                        ? ledgerPlan(Map.of(), /* tables= */ true, List.of(KeyDistribution.UNIFORM))
+                        : roomy;
+                // SOFAJRaft cannot take these loads, so Raft takes them beside it only if there is no other pair.
+                List<CallerLoad> callers = other == SOFAJRAFT && others.size() > 1 ? List.of() : plan.callerLoads();
+                LedgerResult result = LedgerComparison.run(
+                                List.of(new LedgerComparison(plan, pair, callers, ledgers)), setup)
+                        .getFirst();
+                write("-ledger-default" + (other == POSTGRESQL || other == PAXOS ? "-" + other : ""), result);
+                if (result.postgresql().isPresent()) {
+                    write("-postgresql.json", Output.toJson(result.postgresql().get()));
+                }
+                publish(report.with(result, pair));
+            }
         }
     }
 
-    private void measurePostgres(PostgresInstall install, LedgerPlan plan) throws IOException, InterruptedException {
-        PostgresLedger.Result result;
-        try (PostgresServers servers =
-                new PostgresServers(install, nodes.launch("postgresql").processes())) {
-            result = new PostgresLedger(servers, plan, line -> output.note("postgresql: " + line)).run();
-        } catch (IOException | RuntimeException e) {
-            publish(report.withProblem("postgresql failed: " + e.getMessage()));
+    /** All systems take turns, including Raft on bytes. */
+    private void measureWithHalfTheMemory() throws IOException, InterruptedException {
+        List<ComparedSystem> able = chosen(RAFT, PAXOS, SOFAJRAFT);
+        if (able.isEmpty()) {
             return;
         }
-        write("-postgresql.json", Output.toJson(result));
-        publish(report.with(plan, result));
+        Map<String, String> half = Map.of("memory", Math.max(LEAST_MEMORY_MIB, (ledgerBytes / 2) >> 20) + "MiB");
+        LedgerPlan tables = ledgerPlan(half, /* tables= */ true, distributions);
+        LedgerPlan bytes = ledgerPlan(half, /* tables= */ false, distributions);
+        try (RunningLedgers onTables = ledgers("-ledger", tables, Optional.empty());
+                RunningLedgers onBytes = ledgers("-ledger-bytes", bytes, Optional.empty())) {
+            List<LedgerResult> results = LedgerComparison.run(
+                    List.of(
+                            new LedgerComparison(tables, able, List.of(), onTables),
+                            new LedgerComparison(bytes, chosen(RAFT), List.of(), onBytes)),
+                    setup);
+            write("-ledger", results.getFirst());
+            publish(report.with(results.getFirst()));
+            if (systems.contains(RAFT)) {
+                write("-ledger-bytes", results.getLast());
+                publish(report.with(results.getLast()));
+            }
+        }
+    }
+
+    /** @param suffix ends the names of the servers' directories */
+    private RunningLedgers ledgers(String suffix, LedgerPlan plan, Optional<PostgresInstall> postgres) {
+        return RunningLedgers.of(
+                plan,
+                postgres,
+                system -> nodes.launch(system + suffix).processes(),
+                line -> output.note(suffix.substring(1) + ", " + line));
     }
 
     /** A system has all its rounds on the same servers, because their warm-up takes much longer than the rounds. */
@@ -230,16 +243,25 @@ final class BenchFiguresCommand extends MeasuringCommand {
         }
         String startedAt = now();
         ComparePlan plan = phasePlan(List.of(phases));
-        List<List<TrialResult>> bySystem = new ArrayList<>();
-        for (ComparedSystem system : able) {
-            String directory = nodes.directory(system + suffix).toString();
-            bySystem.add(new CompareTrial(system, state, plan, rounds, directory, nodes.keep()).run(output::note));
-        }
+        long leadInMillis = scaledMillis(2);
+        List<CompareTrial> trials = able.stream()
+                .map(system -> new CompareTrial(
+                        system,
+                        state,
+                        plan,
+                        rounds,
+                        leadInMillis,
+                        nodes.directory(system + suffix).toString(),
+                        nodes.keep()))
+                .toList();
+        List<List<TrialResult>> bySystem = CompareTrial.run(trials, output::note);
         List<List<TrialResult>> byRound = IntStream.range(0, rounds)
                 .mapToObj(round ->
                         bySystem.stream().map(windows -> windows.get(round)).toList())
                 .toList();
-        CompareResult result = new CompareResult(startedAt, setup, plan, byRound, CompareConditions.of(plan, able));
+        List<String> conditions = new ArrayList<>(CompareConditions.of(plan, able));
+        conditions.add(CompareConditions.ofTurns(leadInMillis));
+        CompareResult result = new CompareResult(startedAt, setup, plan, byRound, conditions);
         write(suffix + ".json", Output.toJson(result));
         write(suffix + ".txt", CompareTables.text(result));
         publish(report.with(result));
@@ -265,7 +287,8 @@ final class BenchFiguresCommand extends MeasuringCommand {
                 /* roundTripMillis= */ 0);
     }
 
-    private LedgerPlan ledgerPlan(Map<String, String> settings, boolean tables) throws IOException {
+    private LedgerPlan ledgerPlan(Map<String, String> settings, boolean tables, List<KeyDistribution> keys)
+            throws IOException {
         return new LedgerPlan(
                 ledgerBytes,
                 rounds,
@@ -276,7 +299,7 @@ final class BenchFiguresCommand extends MeasuringCommand {
                 jvmArgs(),
                 List.of(),
                 peers.toAbsolutePath().toString(),
-                distributions.stream().distinct().toList(),
+                keys.stream().distinct().toList(),
                 /* untilCompactedMillis= */ scaledMillis(70),
                 settings,
                 NodeSettings.memoryBytes(settings, jvmArgs()),
@@ -361,6 +384,11 @@ final class BenchFiguresCommand extends MeasuringCommand {
         report = next;
         write(".md", report.text());
         write(".svg", HeadlinePlot.svg(report));
+    }
+
+    private void write(String suffix, LedgerResult result) throws IOException {
+        write(suffix + ".json", Output.toJson(result));
+        write(suffix + ".txt", LedgerReport.text(result));
     }
 
     private void write(String suffix, String content) throws IOException {

@@ -9,7 +9,8 @@ import java.util.List;
 
 /** Plots each headline figure as bars from zero, with a line over the range of its rounds, in a standalone SVG image. */
 public final class HeadlinePlot {
-    private static final int PANEL_WIDTH = 440;
+    private static final int LEAST_PANEL_WIDTH = 440;
+    private static final int TITLE_CHARACTER_WIDTH = 7;
     private static final int BAR_LEFT = 96;
     private static final int BAR_WIDTH = 170;
     private static final int ROW = 20;
@@ -25,7 +26,10 @@ public final class HeadlinePlot {
     public static String svg(HeadlineReport report) {
         List<Figure> figures = report.figures();
         int panelHeight = (report.systems().size() + 2) * ROW;
-        int width = 2 * PANEL_WIDTH;
+        int panelWidth = figures.stream()
+                .mapToInt(figure -> title(figure).length() * TITLE_CHARACTER_WIDTH)
+                .reduce(LEAST_PANEL_WIDTH, Math::max);
+        int width = 2 * panelWidth;
         int height = (figures.size() + 1) / 2 * panelHeight + 2 * ROW;
         Markup svg = new Markup()
                 .open(
@@ -39,7 +43,7 @@ public final class HeadlinePlot {
         svg.element("title", report.setup()).element("style", STYLE);
         svg.empty("rect", "width", width, "height", height, "fill", "white");
         for (int i = 0; i < figures.size(); i++) {
-            svg.open("g", "transform", "translate(" + i % 2 * PANEL_WIDTH + " " + i / 2 * panelHeight + ")");
+            svg.open("g", "transform", "translate(" + i % 2 * panelWidth + " " + i / 2 * panelHeight + ")");
             svg.add(panel(figures.get(i))).close("g");
         }
         svg.element(
@@ -52,9 +56,12 @@ public final class HeadlinePlot {
         return svg.close("svg").toString();
     }
 
+    private static String title(Figure figure) {
+        return figure.name() + (figure.rate() ? " (more is better)" : " (less is better)");
+    }
+
     private static Markup panel(Figure figure) {
-        String title = figure.name() + (figure.rate() ? " (more is better)" : " (less is better)");
-        Markup panel = new Markup().element("text", title, "class", "title", "x", 12, "y", 26);
+        Markup panel = new Markup().element("text", title(figure), "class", "title", "x", 12, "y", 26);
         Scale scale = Scale.exact(
                 0,
                 figure.values().values().stream().mapToDouble(Value::max).max().orElse(0));

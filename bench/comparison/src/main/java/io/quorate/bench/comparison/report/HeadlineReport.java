@@ -19,14 +19,12 @@ import io.quorate.bench.workload.KeyDistribution;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BinaryOperator;
 import java.util.function.DoubleFunction;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -35,7 +33,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The headline figures of the comparisons that have finished, as Markdown.
+ * The headline figures of the comparisons that have finished, as Markdown. Each comparison has rows of its own, so the systems of a row took turns.
  *
  * @param setup the versions and the machine
  * @param details what the figures rest on
@@ -108,12 +106,10 @@ public record HeadlineReport(
                     rows.add(figure(result, name + ", p99, ms", phase, "p99Millis"));
                 }
                 facts.add(detail(result, name + ", compiling before, cores", trial -> compiling(trial, phase)));
-                facts.add(detail(
-                        result,
-                        name + ", failed requests",
-                        trial -> Optional.ofNullable(trial.loads().get(phase))
-                                .map(load -> Figures.count(load.errorCount()))
-                                .orElse(NONE)));
+                facts.add(loadDetail(
+                        result, name + ", other processes, cores", phase, load -> Figures.cores(load.otherCores())));
+                facts.add(loadDetail(
+                        result, name + ", failed requests", phase, load -> Figures.count(load.errorCount())));
             } else if (phase == ComparePhase.KILLS) {
                 Map<ComparedSystem, Value> gaps = new EnumMap<>(ComparedSystem.class);
                 result.trials().stream()
@@ -142,74 +138,94 @@ public record HeadlineReport(
 
     /** Adds the totals of the rounds, because a median can leave out the round that had the compactions. On bytes, it adds only the rate. */
     public HeadlineReport with(LedgerResult result) {
+        return with(result, "");
+    }
+
+    /** The same for one of several comparisons with equal memory, whose rows name its systems. */
+    public HeadlineReport with(LedgerResult result, List<ComparedSystem> pair) {
+        String names = pair.stream().map(ColdStartPlot::name).collect(Collectors.joining(" and "));
+        return with(result, ", " + names + (pair.size() == 1 ? " alone" : ""));
+    }
+
+    private HeadlineReport with(LedgerResult result, String pair) {
         List<Figure> rows = new ArrayList<>();
         List<Detail> facts = new ArrayList<>();
         LedgerPlan plan = result.plan();
+        String ledger = name(plan) + pair;
         for (KeyDistribution keys : plan.distributions()) {
             List<Trial> trials = result.trials().stream()
                     .filter(trial -> trial.distribution() == keys)
                     .toList();
-            String name = name(plan, keys);
+            String name = ledger + (keys == KeyDistribution.ZIPFIAN ? ", Zipfian" : "");
             rows.add(new Figure(
                     name + RATE,
                     true,
                     bySystem(
+                            result,
                             trials,
-                            trial -> total(
-                                    trial.total().perSecond(), trial, PutFigures::perSecond, unpaid(plan, trial)))));
+                            trial ->
+                                    total(trial.total().perSecond(), trial, PutFigures::perSecond, unpaid(plan, trial)),
+                            postgres -> value(postgres.atBest(), Window::perSecond, unpaid(postgres)))));
             if (plan.tables()) {
                 rows.add(new Figure(
                         name + P99,
                         false,
-                        bySystem(trials, trial -> total(trial.total().p99Millis(), trial, PutFigures::p99Millis, ""))));
+                        bySystem(
+                                result,
+                                trials,
+                                trial -> total(trial.total().p99Millis(), trial, PutFigures::p99Millis, ""),
+                                postgres ->
+                                        value(postgres.atBest(), Window::p99Millis, postgres.clients() + " clients"))));
             }
             facts.add(new Detail(
-                    name + ", median round, transfers/s", bySystem(trials, trial -> Figures.count(trial.perSecond()))));
-            facts.add(
-                    new Detail(name + ", measured; compacted; tables' growth", bySystem(trials, HeadlineReport::work)));
+                    name + ", median round, transfers/s",
+                    bySystem(result, trials, trial -> Figures.count(trial.perSecond()), HeadlineReport::medianRound)));
+            facts.add(new Detail(
+                    name + ", measured; compacted; tables' growth",
+                    bySystem(result, trials, HeadlineReport::work, _ -> NONE)));
         }
         if (plan.tables()) {
-            rows.add(new Figure(name(plan) + DISK, false, bySystem(result.trials(), trial -> disk(trial.peakDisk()))));
+            rows.add(new Figure(
+                    ledger + DISK,
+                    false,
+                    bySystem(
+                            result,
+                            result.trials(),
+                            trial -> disk(trial.peakDisk()),
+                            postgres -> disk(postgres.peakDisk()))));
         }
-        result.callers().forEach((system, loads) -> rows.addAll(callers(system, loads)));
+        rows.addAll(callers(result, pair));
         UnaryOperator<List<String>> named =
-                lines -> lines.stream().map(line -> name(plan) + ": " + line).toList();
+                lines -> lines.stream().map(line -> ledger + ": " + line).toList();
         return add(rows, facts, named.apply(result.warnings()), named.apply(result.problems()));
     }
 
-    /** Adds PostgreSQL to the rows of a plan's ledger. */
-    public HeadlineReport with(LedgerPlan plan, PostgresLedger.Result result) {
-        String name = name(plan, KeyDistribution.UNIFORM);
-        List<Figure> rows = new ArrayList<>(List.of(
-                new Figure(
-                        name + RATE,
-                        true,
-                        Map.of(
-                                ComparedSystem.POSTGRESQL,
-                                value(
-                                        result.atBest(),
-                                        Window::perSecond,
-                                        "unpaid: a checkpoint of " + Figures.seconds(result.checkpointSeconds())))),
-                new Figure(
-                        name + P99,
-                        false,
-                        Map.of(
-                                ComparedSystem.POSTGRESQL,
-                                value(result.atBest(), Window::p99Millis, result.clients() + " clients"))),
-                new Figure(name(plan) + DISK, false, Map.of(ComparedSystem.POSTGRESQL, disk(result.peakDisk())))));
-        rows.addAll(callers(ComparedSystem.POSTGRESQL, result.callers()));
-        return add(rows, List.of(), List.of(), List.of());
+    private static List<Figure> callers(LedgerResult result, String pair) {
+        Map<ComparedSystem, Map<CallerLoad, CallerLoad.Rounds>> measured = new TreeMap<>(result.callers());
+        result.postgresql().ifPresent(postgres -> measured.put(ComparedSystem.POSTGRESQL, postgres.callers()));
+        List<Figure> rows = new ArrayList<>();
+        for (CallerLoad load : CallerLoad.values()) {
+            Map<ComparedSystem, Value> rates = new EnumMap<>(ComparedSystem.class);
+            Map<ComparedSystem, Value> latencies = new EnumMap<>(ComparedSystem.class);
+            measured.forEach((system, loads) -> Optional.ofNullable(loads.get(load))
+                    .ifPresent(rounds -> {
+                        boolean ownProtocol = system == ComparedSystem.POSTGRESQL && load == CallerLoad.JSON;
+                        rates.put(
+                                system,
+                                value(rounds, Window::perSecond, ownProtocol ? "its own protocol, no keys" : ""));
+                        latencies.put(system, value(rounds, Window::p99Millis, ""));
+                    }));
+            if (!rates.isEmpty()) {
+                rows.add(new Figure(load.title() + pair + RATE, true, rates));
+                rows.add(new Figure(load.title() + pair + P99, false, latencies));
+            }
+        }
+        return rows;
     }
 
-    private static List<Figure> callers(ComparedSystem system, Map<CallerLoad, CallerLoad.Rounds> loads) {
-        List<Figure> rows = new ArrayList<>();
-        loads.forEach((load, rounds) -> {
-            String remark =
-                    system == ComparedSystem.POSTGRESQL && load == CallerLoad.JSON ? "its own protocol, no keys" : "";
-            rows.add(new Figure(load.title() + RATE, true, Map.of(system, value(rounds, Window::perSecond, remark))));
-            rows.add(new Figure(load.title() + P99, false, Map.of(system, value(rounds, Window::p99Millis, ""))));
-        });
-        return rows;
+    private static String medianRound(PostgresLedger.Result postgres) {
+        return Figures.count(Median.of(
+                postgres.atBest().rounds().stream().map(Window::perSecond).toList()));
     }
 
     private static Value value(CallerLoad.Rounds rounds, ToDoubleFunction<Window> figure, String remark) {
@@ -219,35 +235,14 @@ public record HeadlineReport(
                 remark);
     }
 
-    public HeadlineReport withProblem(String problem) {
-        return add(List.of(), List.of(), List.of(), List.of(problem));
-    }
-
-    /** Rows with a known name add their systems to that row. */
     private HeadlineReport add(List<Figure> rows, List<Detail> facts, List<String> doubts, List<String> failures) {
         return new HeadlineReport(
                 setup,
                 systems,
-                merge(
-                        figures,
-                        rows,
-                        Figure::name,
-                        (a, b) -> new Figure(a.name(), a.rate(), union(a.values(), b.values()))),
-                merge(details, facts, Detail::name, (a, b) -> new Detail(a.name(), union(a.values(), b.values()))),
+                Stream.concat(figures.stream(), rows.stream()).toList(),
+                Stream.concat(details.stream(), facts.stream()).toList(),
                 Stream.concat(warnings.stream(), doubts.stream()).toList(),
                 Stream.concat(problems.stream(), failures.stream()).toList());
-    }
-
-    private static <T> List<T> merge(List<T> first, List<T> second, Function<T, String> name, BinaryOperator<T> both) {
-        Map<String, T> rows = new LinkedHashMap<>();
-        Stream.concat(first.stream(), second.stream()).forEach(row -> rows.merge(name.apply(row), row, both));
-        return List.copyOf(rows.values());
-    }
-
-    private static <T> Map<ComparedSystem, T> union(Map<ComparedSystem, T> first, Map<ComparedSystem, T> second) {
-        Map<ComparedSystem, T> values = new TreeMap<>(first);
-        values.putAll(second);
-        return values;
     }
 
     private static String name(LedgerPlan plan) {
@@ -255,8 +250,8 @@ public record HeadlineReport(
                 + (plan.nodeSettings().isEmpty() ? "default" : Figures.bytes(plan.memoryBytes()) + " of") + " memory";
     }
 
-    private static String name(LedgerPlan plan, KeyDistribution keys) {
-        return name(plan) + (keys == KeyDistribution.ZIPFIAN ? ", Zipfian" : "");
+    private static String unpaid(PostgresLedger.Result postgres) {
+        return "unpaid: a checkpoint of " + Figures.seconds(postgres.checkpointSeconds());
     }
 
     /** Work is left over if the last cycle did not end, or if the SST files grew by more than a tenth of the state. */
@@ -299,15 +294,29 @@ public record HeadlineReport(
                 name, new EnumMap<>(result.trials().stream().collect(Collectors.toMap(TrialResult::system, value))));
     }
 
+    private static Detail loadDetail(
+            CompareResult result, String name, ComparePhase phase, Function<PutFigures, String> value) {
+        return detail(
+                result,
+                name,
+                trial ->
+                        Optional.ofNullable(trial.loads().get(phase)).map(value).orElse(NONE));
+    }
+
     private static String compiling(TrialResult trial, ComparePhase phase) {
         return Optional.ofNullable(trial.warmUps().get(phase))
                 .map(warmUp -> Figures.cores(warmUp.compilerCores()))
                 .orElse(NONE);
     }
 
-    private static <T> Map<ComparedSystem, T> bySystem(List<Trial> trials, Function<Trial, T> value) {
+    private static <T> Map<ComparedSystem, T> bySystem(
+            LedgerResult result,
+            List<Trial> trials,
+            Function<Trial, T> value,
+            Function<PostgresLedger.Result, T> ofPostgres) {
         Map<ComparedSystem, T> values = new EnumMap<>(ComparedSystem.class);
         trials.forEach(trial -> values.put(trial.system(), value.apply(trial)));
+        result.postgresql().map(ofPostgres).ifPresent(figure -> values.put(ComparedSystem.POSTGRESQL, figure));
         return values;
     }
 
@@ -333,6 +342,8 @@ public record HeadlineReport(
     @Override
     public String text() {
         StringBuilder text = new StringBuilder(setup + "\n\n");
+        text.append(
+                "The systems of a row took turns. The machine's speed drifts, so compare figures only within a row. ");
         text.append("The ledger's figures are of all rounds together, and the others are medians.");
         text.append(
                 " SOFAJRaft has no tables, so it runs the ledger on bytes. 'In all' adds a server's log and checkpoints to its store.");

@@ -1,8 +1,6 @@
 package io.quorate.bench.comparison.trial;
 
-import io.quorate.bench.measure.LatencySummary;
 import java.util.List;
-import org.HdrHistogram.Histogram;
 
 /** The loads of a service with few callers, which the ledger on tables takes beside PostgreSQL. */
 public enum CallerLoad {
@@ -13,14 +11,7 @@ public enum CallerLoad {
     public record Window(double perSecond, double p99Millis) {}
 
     /** The windows of one load, which are equally long. */
-    public record Rounds(List<Window> rounds, Window total) {
-        static Rounds of(List<Window> rounds, Histogram latencies) {
-            double perSecond =
-                    rounds.stream().mapToDouble(Window::perSecond).average().orElseThrow();
-            return new Rounds(
-                    rounds, new Window(perSecond, LatencySummary.of(latencies).p99Millis()));
-        }
-    }
+    public record Rounds(List<Window> rounds, Window total) {}
 
     private final String title;
     private final int callers;

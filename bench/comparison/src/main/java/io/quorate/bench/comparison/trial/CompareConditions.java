@@ -71,6 +71,14 @@ public final class CompareConditions {
         return conditions;
     }
 
+    /** States how systems share the machine when all their servers are up at once. */
+    public static String ofTurns(long leadInMillis) {
+        return text(
+                "Turns: the systems took turns at each warm-up, window and kill, while the servers of the others ran without load. Each window"
+                        + " followed %.1f s of unmeasured load.",
+                leadInMillis / 1e3);
+    }
+
     private static List<String> ofOptionalPhases(ComparePlan plan) {
         List<String> conditions = new ArrayList<>();
         if (plan.phases().contains(ComparePhase.WARM)) {

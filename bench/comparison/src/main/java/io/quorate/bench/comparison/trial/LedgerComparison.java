@@ -1,7 +1,6 @@
 package io.quorate.bench.comparison.trial;
 
 import io.quorate.bench.workload.KeyDistribution;
-import io.quorate.cli.process.ProcessCluster;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -13,93 +12,98 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Function;
 
-/** Fills and warms each system once, measures them in turn, and checks their sums. A system that fails drops out, and the others go on. */
+/** Fills and warms each system, measures every load in turns, and checks the sums. A system that fails drops out, and the others go on. */
 public final class LedgerComparison {
     public static final List<ComparedSystem> SYSTEMS =
             List.of(ComparedSystem.RAFT, ComparedSystem.PAXOS, ComparedSystem.SOFAJRAFT);
 
     private final LedgerPlan plan;
     private final List<ComparedSystem> systems;
-    private final Function<ComparedSystem, ProcessCluster> processes;
-    private final Consumer<String> progress;
-    private final Map<ComparedSystem, LedgerServers> running = new LinkedHashMap<>();
+    private final List<CallerLoad> callerLoads;
+    private final RunningLedgers ledgers;
+    private final Map<ComparedSystem, LedgerSystem> remaining = new LinkedHashMap<>();
     private final List<String> problems = new ArrayList<>();
 
     private interface Step {
         void run(ComparedSystem system) throws IOException, InterruptedException;
     }
 
-    /** Prepares a comparison, which can run once. */
-    public LedgerComparison(
-            LedgerPlan plan,
-            List<ComparedSystem> systems,
-            Function<ComparedSystem, ProcessCluster> processes,
-            Consumer<String> progress) {
-        this.plan = plan;
-        this.systems = List.copyOf(systems);
-        this.processes = processes;
-        this.progress = progress;
+    private interface Turn {
+        void take(LedgerSystem system) throws IOException, InterruptedException;
     }
 
-    /** Runs comparisons with the same distributions and rounds, so that all their systems take turns. Returns a result for each. */
+    /**
+     * Prepares a comparison, which can run once. It first stops the other systems of {@code ledgers}, and leaves its own running.
+     *
+     * @param plan that of {@code ledgers}, except perhaps for its distributions
+     * @param callerLoads the loads that follow the full one
+     */
+    public LedgerComparison(
+            LedgerPlan plan, List<ComparedSystem> systems, List<CallerLoad> callerLoads, RunningLedgers ledgers) {
+        this.plan = plan;
+        this.systems = List.copyOf(systems);
+        this.callerLoads = List.copyOf(callerLoads);
+        this.ledgers = ledgers;
+    }
+
+    /** Runs comparisons with the same loads and rounds, so that all their systems take turns. Returns a result for each. */
     public static List<LedgerResult> run(List<LedgerComparison> comparisons, String machine)
             throws IOException, InterruptedException {
         String startedAt = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-        LedgerPlan shared = comparisons.get(0).plan;
-        try {
+        LedgerComparison first = comparisons.getFirst();
+        for (LedgerComparison comparison : comparisons) {
+            comparison.prepare();
+        }
+        for (KeyDistribution distribution : first.plan.distributions()) {
+            inRounds(comparisons, first.plan.rounds(), system -> system.measureRound(distribution));
+        }
+        for (CallerLoad load : first.callerLoads) {
+            inRounds(comparisons, 1, system -> system.warmUp(load));
+            inRounds(comparisons, first.plan.rounds(), system -> system.measureRound(load));
+        }
+        List<LedgerResult> results = new ArrayList<>();
+        for (LedgerComparison comparison : comparisons) {
+            results.add(comparison.finish(startedAt, machine));
+        }
+        return results;
+    }
+
+    private static void inRounds(List<LedgerComparison> comparisons, int rounds, Turn turn)
+            throws InterruptedException {
+        for (int round = 0; round < rounds; round++) {
             for (LedgerComparison comparison : comparisons) {
-                comparison.fillAndWarmUp();
+                comparison.inTurn(comparison.remaining(), system -> turn.take(comparison.remaining.get(system)));
             }
-            for (KeyDistribution distribution : shared.distributions()) {
-                for (int round = 0; round < shared.rounds(); round++) {
-                    for (LedgerComparison comparison : comparisons) {
-                        comparison.measureRound(distribution);
-                    }
-                }
-            }
-            List<LedgerResult> results = new ArrayList<>();
-            for (LedgerComparison comparison : comparisons) {
-                results.add(comparison.finish(startedAt, machine));
-            }
-            return results;
-        } finally {
-            comparisons.forEach(comparison -> comparison.remaining().forEach(comparison::stop));
         }
     }
 
-    private void fillAndWarmUp() throws InterruptedException {
+    private void prepare() throws InterruptedException {
+        ledgers.stopAllBut(systems);
         inTurn(systems, system -> {
-            running.put(
-                    system,
-                    new LedgerServers(
-                            system, plan, processes.apply(system), line -> progress.accept(system + ": " + line)));
-            running.get(system).fillAndWarmUp();
+            remaining.put(system, ledgers.start(system));
+            remaining.get(system).prepare();
         });
-    }
-
-    private void measureRound(KeyDistribution distribution) throws InterruptedException {
-        inTurn(remaining(), system -> running.get(system).measureRound(distribution));
     }
 
     private LedgerResult finish(String startedAt, String machine) throws IOException, InterruptedException {
-        List<LedgerResult.Trial> trials = new ArrayList<>();
+        Map<ComparedSystem, LedgerSystem.Outcome> outcomes = new LinkedHashMap<>();
+        inTurn(remaining(), system -> outcomes.put(system, remaining.get(system).finish()));
+        remaining().forEach(this::leave);
+        List<LedgerResult.Trial> trials = outcomes.values().stream()
+                .flatMap(outcome -> outcome.trials().stream())
+                .sorted(Comparator.comparingInt(trial -> plan.distributions().indexOf(trial.distribution())))
+                .toList();
+        Optional<PostgresLedger.Result> postgresql = Optional.ofNullable(outcomes.remove(ComparedSystem.POSTGRESQL))
+                .flatMap(LedgerSystem.Outcome::postgresql);
         Map<ComparedSystem, Map<CallerLoad, CallerLoad.Rounds>> callers = new EnumMap<>(ComparedSystem.class);
-        inTurn(remaining(), system -> {
-            Map<CallerLoad, CallerLoad.Rounds> further = running.get(system).measureCallers();
-            trials.addAll(running.get(system).check());
-            callers.put(system, further);
-        });
-        trials.sort(Comparator.comparingInt(trial -> plan.distributions().indexOf(trial.distribution())));
-        remaining().forEach(this::stop);
+        outcomes.forEach((system, outcome) -> callers.put(system, outcome.callers()));
         return new LedgerResult(
-                startedAt, machine, plan, trials, callers, LedgerConditions.of(plan, systems), problems);
+                startedAt, machine, plan, trials, callers, postgresql, LedgerConditions.of(plan, systems), problems);
     }
 
     private List<ComparedSystem> remaining() {
-        return List.copyOf(running.keySet());
+        return List.copyOf(remaining.keySet());
     }
 
     private void inTurn(List<ComparedSystem> systems, Step step) throws InterruptedException {
@@ -108,19 +112,18 @@ public final class LedgerComparison {
                 step.run(system);
             } catch (IOException | RuntimeException e) {
                 String problem = system + " failed: " + Objects.requireNonNullElse(e.getMessage(), e.toString());
-                progress.accept(problem);
+                ledgers.note(problem);
                 problems.add(problem);
-                stop(system);
+                leave(system);
+                ledgers.stop(system);
             }
         }
     }
 
-    private void stop(ComparedSystem system) {
-        Optional.ofNullable(running.remove(system)).ifPresent(servers -> {
-            servers.errors()
-                    .forEach(error ->
-                            problems.add(system + ": " + error.count() + " transfers failed: " + error.example()));
-            servers.close();
-        });
+    private void leave(ComparedSystem system) {
+        Optional.ofNullable(remaining.remove(system)).stream()
+                .flatMap(servers -> servers.takeErrors().stream())
+                .forEach(
+                        error -> problems.add(system + ": " + error.count() + " transfers failed: " + error.example()));
     }
 }

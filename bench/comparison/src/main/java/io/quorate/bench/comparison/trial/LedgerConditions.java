@@ -48,6 +48,10 @@ final class LedgerConditions {
                     + String.join(" ", plan.jvmArgs()) + ".");
             conditions.add(jraftStore(plan));
         }
+        if (systems.contains(ComparedSystem.POSTGRESQL)) {
+            conditions.add(
+                    "PostgreSQL: it took turns with these rounds, and its figures are in a file of their own. Its servers are idle outside its turn, but not suspended.");
+        }
         return conditions;
     }
 

@@ -51,7 +51,7 @@ public record LedgerPlan(
     }
 
     /** Returns the further loads of Quorate and PostgreSQL. Only the ledger on tables with default memory has any. */
-    List<CallerLoad> callerLoads() {
+    public List<CallerLoad> callerLoads() {
         return tables && nodeSettings.isEmpty() ? List.of(CallerLoad.values()) : List.of();
     }
 

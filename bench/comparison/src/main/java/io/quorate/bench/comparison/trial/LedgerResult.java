@@ -1,5 +1,6 @@
 package io.quorate.bench.comparison.trial;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.bench.measure.Median;
 import io.quorate.bench.measure.PutFigures;
@@ -16,6 +17,7 @@ import java.util.function.ToDoubleFunction;
  *
  * @param trials one for each distribution and each system that finished with the right sum
  * @param callers the further loads of those systems
+ * @param postgresql the figures of PostgreSQL, if it took turns with them and finished
  * @param problems failed transfers, and why the other systems did not finish
  */
 public record LedgerResult(
@@ -24,6 +26,7 @@ public record LedgerResult(
         LedgerPlan plan,
         List<Trial> trials,
         Map<ComparedSystem, Map<CallerLoad, CallerLoad.Rounds>> callers,
+        @JsonIgnore Optional<PostgresLedger.Result> postgresql,
         List<String> conditions,
         List<String> problems) {
     /**

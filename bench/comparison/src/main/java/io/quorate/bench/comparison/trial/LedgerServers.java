@@ -26,16 +26,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.HdrHistogram.Histogram;
 
 /** One system's servers with a ledger. They are suspended between the steps, so their compactions neither disturb others nor get ahead. */
-final class LedgerServers implements AutoCloseable {
+final class LedgerServers implements LedgerSystem {
     private static final int FILL_OUTSTANDING = 4;
     private static final int LEADER_ATTEMPTS = 5;
     private static final Duration SETTLED_AFTER = Duration.ofSeconds(2);
@@ -48,9 +50,14 @@ final class LedgerServers implements AutoCloseable {
     private final WorkloadGenerator ledger;
     private final Map<KeyDistribution, LedgerRounds> rounds = new EnumMap<>(KeyDistribution.class);
     private final Map<KeyDistribution, LedgerResult.Total> totals = new EnumMap<>(KeyDistribution.class);
+    private final Map<CallerLoad, CallerWindows> callers = new EnumMap<>(CallerLoad.class);
+    private final Set<CallerLoad> warmCallers = EnumSet.noneOf(CallerLoad.class);
     private final List<ErrorCount> errors = new ArrayList<>();
     private final List<Integer> httpPorts = FreePorts.pick(KeyValueCluster.SERVERS);
     private CompactionCycles compactions;
+    /** Whether the last load was the full one, so that further rounds of it need no warm-up. */
+    private boolean warm;
+
     private int warmLeader;
     private long filledBytes;
     private DiskUse peakDisk = new DiskUse(0, 0);
@@ -67,7 +74,6 @@ final class LedgerServers implements AutoCloseable {
                 : new LedgerGenerator();
         try {
             ledger.configure(Map.of("size", plan.stateBytes() + "B"));
-            choose(plan.distributions().get(0));
             progress.accept("starting three servers");
             this.cluster = start();
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -94,7 +100,33 @@ final class LedgerServers implements AutoCloseable {
         ledger.configure(Map.of("distribution", distribution.toString()));
     }
 
-    void fillAndWarmUp() throws InterruptedException {
+    @Override
+    public void prepare() throws IOException, InterruptedException {
+        rounds.clear();
+        totals.clear();
+        callers.clear();
+        peakDisk = new DiskUse(0, 0);
+        if (warm) {
+            return;
+        }
+        choose(plan.distributions().getFirst());
+        if (compactions == null) {
+            fill();
+        } else {
+            cacheTables();
+            resume();
+        }
+        progress.accept("warming up");
+        progress.accept("transfers in each second of the warm-up: "
+                + load(plan.warmupMillis(), plan.untilCompactedMillis())
+                        .figures()
+                        .series());
+        warmLeader = cluster.control().leader();
+        warm = true;
+        suspend();
+    }
+
+    private void fill() throws InterruptedException {
         progress.accept("filling the ledger");
         // No transfer has run yet, so opening accounts twice changes nothing.
         RepeatableRequests.DEFAULT.sendAll(ledger.fill().iterator(), FILL_OUTSTANDING, cluster::submit);
@@ -106,13 +138,6 @@ final class LedgerServers implements AutoCloseable {
                         .mapToObj(cluster::store)
                         .toList(),
                 plan.stateBytes());
-        progress.accept("warming up");
-        progress.accept("transfers in each second of the warm-up: "
-                + load(plan.warmupMillis(), plan.untilCompactedMillis())
-                        .figures()
-                        .series());
-        warmLeader = cluster.control().leader();
-        suspend();
     }
 
     /** Otherwise the rounds would measure how much of the fill's work a system has postponed. */
@@ -132,16 +157,14 @@ final class LedgerServers implements AutoCloseable {
                 .toList();
     }
 
-    void measureRound(KeyDistribution distribution) throws IOException, InterruptedException {
+    @Override
+    public void measureRound(KeyDistribution distribution) throws IOException, InterruptedException {
         choose(distribution);
         LedgerRounds measured =
                 rounds.computeIfAbsent(distribution, first -> new LedgerRounds(CpuMeter.of(processes), compactions));
         int round = measured.rounds().size() + 1;
         boolean last = round == plan.rounds();
-        // The other systems may have displaced these tables, which would not happen to a system that runs alone.
-        for (int server = 0; server < KeyValueCluster.SERVERS; server++) {
-            new StoreTables(cluster.store(server)).cache();
-        }
+        cacheTables();
         long start = System.nanoTime();
         resume();
         double resumeSeconds = (System.nanoTime() - start) / 1e9;
@@ -163,55 +186,65 @@ final class LedgerServers implements AutoCloseable {
                 window.figures().p99Millis()));
     }
 
-    /** Measures the further loads on the same ledger, with uniform keys. They take other paths, so each has a warm-up. */
-    Map<CallerLoad, CallerLoad.Rounds> measureCallers() throws InterruptedException {
-        Map<CallerLoad, CallerLoad.Rounds> measured = new EnumMap<>(CallerLoad.class);
-        if (plan.callerLoads().isEmpty() || !(ledger instanceof TableLedgerGenerator tables)) {
-            return measured;
+    /** The other systems may have displaced these tables, which would not happen to a system that runs alone. */
+    private void cacheTables() throws IOException {
+        for (int server = 0; server < KeyValueCluster.SERVERS; server++) {
+            new StoreTables(cluster.store(server)).cache();
         }
+    }
+
+    /** A further load takes other paths than the full one, so the JIT compilers have work again. */
+    @Override
+    public void warmUp(CallerLoad load) throws IOException, InterruptedException {
+        if (ledger instanceof TableLedgerGenerator tables && warmCallers.add(load)) {
+            progress.accept(load.title() + ": warming up");
+            callersTurn(tables, load, plan.warmupMillis());
+        }
+    }
+
+    @Override
+    public void measureRound(CallerLoad load) throws IOException, InterruptedException {
+        if (ledger instanceof TableLedgerGenerator tables) {
+            PutLoad.Measured window = callersTurn(tables, load, plan.leadInMillis(), plan.windowMillis())
+                    .getLast();
+            progress.accept(load.title() + ", "
+                    + callers.computeIfAbsent(load, _ -> new CallerWindows())
+                            .add(window.figures().perSecond(), window.latencies(), plan.rounds()));
+        }
+    }
+
+    /** Runs a further load with uniform keys, for each of the times. Its connections would not outlast a long suspension. */
+    private List<PutLoad.Measured> callersTurn(TableLedgerGenerator tables, CallerLoad load, long... millis)
+            throws IOException, InterruptedException {
+        warm = false;
         choose(KeyDistribution.UNIFORM);
+        cacheTables();
         resume();
-        try (JsonCallers http =
-                new JsonCallers(httpPorts.get(warmLeader), OneShardCluster.SHARD, CallerLoad.JSON.callers())) {
-            for (CallerLoad load : plan.callerLoads()) {
-                LoadOperation operation = load == CallerLoad.JSON
-                        ? (client, sequence) ->
-                                http.command("Transfer", tables.transferAsJson(ThreadLocalRandom.current()))
-                        : this::transfer;
-                measured.put(load, measure(load, operation));
+        List<PutLoad.Measured> measured = new ArrayList<>();
+        try (JsonCallers http = new JsonCallers(httpPorts.get(warmLeader), OneShardCluster.SHARD, load.callers())) {
+            LoadOperation operation = load == CallerLoad.JSON
+                    ? (client, sequence) -> http.command("Transfer", tables.transferAsJson(ThreadLocalRandom.current()))
+                    : this::transfer;
+            for (long time : millis) {
+                measured.add(load(operation, load.callers(), time, 0));
             }
         }
         suspend();
         return measured;
     }
 
-    private CallerLoad.Rounds measure(CallerLoad load, LoadOperation operation) throws InterruptedException {
-        load(operation, load.callers(), plan.warmupMillis(), 0);
-        Histogram latencies = new Histogram(3);
-        List<CallerLoad.Window> windows = new ArrayList<>();
-        for (int round = 0; round < plan.rounds(); round++) {
-            PutLoad.Measured window = load(operation, load.callers(), plan.windowMillis(), 0);
-            latencies.add(window.latencies());
-            windows.add(new CallerLoad.Window(
-                    window.figures().perSecond(), window.figures().p99Millis()));
-            progress.accept(CompareConditions.text(
-                    "%s: %,.0f transfers/s", load.title(), window.figures().perSecond()));
-        }
-        return CallerLoad.Rounds.of(windows, latencies);
-    }
-
     private CompletableFuture<Void> transfer(int client, long sequence) {
         return cluster.submit(ledger.command(ThreadLocalRandom.current()));
     }
 
-    /** Returns the result of each distribution, or throws if the ledger has lost an account or its sum has changed. */
-    List<LedgerResult.Trial> check() {
+    @Override
+    public Outcome finish() {
         progress.accept("checking the sum");
         long finalBytes = new StoreTables(cluster.store(warmLeader)).bytes();
         resume();
         String checked = ledger.check(this::query).orElseThrow();
         suspend();
-        return plan.distributions().stream()
+        List<LedgerResult.Trial> trials = rounds.keySet().stream()
                 .map(keys -> new LedgerResult.Trial(
                         system,
                         filledBytes,
@@ -222,6 +255,7 @@ final class LedgerServers implements AutoCloseable {
                         totals.get(keys),
                         peakDisk))
                 .toList();
+        return new Outcome(trials, CallerWindows.totals(callers), Optional.empty());
     }
 
     private Bytes query(Bytes query) {
@@ -274,9 +308,11 @@ final class LedgerServers implements AutoCloseable {
         return compactions.poll();
     }
 
-    /** Returns the failed transfers of all loads, including the unmeasured ones. */
-    List<ErrorCount> errors() {
-        return List.copyOf(errors);
+    @Override
+    public List<ErrorCount> takeErrors() {
+        List<ErrorCount> taken = List.copyOf(errors);
+        errors.clear();
+        return taken;
     }
 
     @Override

@@ -2,26 +2,31 @@ package io.quorate.bench.comparison.trial;
 
 import io.quorate.bench.comparison.peer.PostgresServers;
 import io.quorate.bench.comparison.trial.CallerLoad.Rounds;
-import io.quorate.bench.comparison.trial.CallerLoad.Window;
-import io.quorate.bench.measure.LatencySummary;
+import io.quorate.bench.load.ErrorCount;
+import io.quorate.bench.workload.KeyDistribution;
 import io.quorate.cli.ledger.LedgerRules;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.HdrHistogram.Histogram;
 
-/** Measures the ledger on PostgreSQL with uniform keys. A transfer is one call of a stored procedure, which pgbench sends. */
-public record PostgresLedger(PostgresServers servers, LedgerPlan plan, Consumer<String> progress) {
+/**
+ * The ledger on PostgreSQL, with uniform keys. A transfer is one call of a stored procedure, which pgbench sends. It serves one comparison.
+ *
+ * <p>The servers are idle between the turns, but not suspended: a killed server would leave its suspended children behind.
+ */
+public final class PostgresLedger implements LedgerSystem {
     private static final List<Integer> CLIENTS = List.of(16, 32, 64, 128, 256);
     private static final int WARM_UP_CLIENTS = 64;
     /** The time of pgbench includes connecting, although its rate does not. */
@@ -34,6 +39,14 @@ public record PostgresLedger(PostgresServers servers, LedgerPlan plan, Consumer<
                 update accounts set balance = balance - sign(b - a)::int * amount where number = least(a, b);
                 update accounts set balance = balance + sign(b - a)::int * amount where number = greatest(a, b);
             end $$""";
+
+    private final PostgresServers servers;
+    private final LedgerPlan plan;
+    private final Consumer<String> progress;
+    private final long accounts;
+    private final Map<Integer, Double> rates = new TreeMap<>();
+    private final CallerWindows atBest = new CallerWindows();
+    private final Map<CallerLoad, CallerWindows> callers = new EnumMap<>(CallerLoad.class);
 
     /**
      * The outcome, if the sum was right.
@@ -50,41 +63,86 @@ public record PostgresLedger(PostgresServers servers, LedgerPlan plan, Consumer<
             double checkpointSeconds,
             String checked) {}
 
-    public Result run() throws IOException, InterruptedException {
-        long accounts = plan.stateBytes() / LedgerRules.ROW_BYTES;
-        fill(accounts);
+    private record Measured(double perSecond, Histogram latencies) {}
+
+    /** Takes ownership of the servers. */
+    PostgresLedger(PostgresServers servers, LedgerPlan plan, Consumer<String> progress) {
+        this.servers = servers;
+        this.plan = plan;
+        this.progress = progress;
+        this.accounts = plan.stateBytes() / LedgerRules.ROW_BYTES;
+    }
+
+    @Override
+    public void prepare() throws IOException, InterruptedException {
+        fill();
         progress.accept("warming up");
-        load(WARM_UP_CLIENTS, plan.warmupMillis(), new Histogram(3));
-        Map<Integer, Double> rates = new TreeMap<>();
+        load(WARM_UP_CLIENTS, plan.warmupMillis());
         for (int clients : CLIENTS) {
-            rates.put(
-                    clients,
-                    load(clients, plan.windowMillis(), new Histogram(3)).perSecond());
+            rates.put(clients, load(clients, plan.windowMillis()).perSecond());
+            progress.accept(
+                    CompareConditions.text("trying %d clients: %,.0f transfers/s", clients, rates.get(clients)));
         }
-        int best =
-                Collections.max(rates.entrySet(), Map.Entry.comparingByValue()).getKey();
-        Rounds rounds = rounds(best);
-        Map<CallerLoad, Rounds> callers = new EnumMap<>(CallerLoad.class);
-        for (CallerLoad load : plan.callerLoads()) {
-            callers.put(load, rounds(load.callers()));
+    }
+
+    private int bestClients() {
+        return Collections.max(rates.entrySet(), Map.Entry.comparingByValue()).getKey();
+    }
+
+    @Override
+    public void measureRound(KeyDistribution distribution) throws IOException, InterruptedException {
+        if (distribution != KeyDistribution.UNIFORM) {
+            throw new IllegalArgumentException("PostgreSQL runs only uniform keys, not " + distribution);
         }
+        measureRound(distribution.toString(), bestClients(), atBest);
+    }
+
+    @Override
+    public void warmUp(CallerLoad load) {
+        // Every load calls the same procedure, and the full load has filled the buffers.
+    }
+
+    @Override
+    public void measureRound(CallerLoad load) throws IOException, InterruptedException {
+        measureRound(
+                load.callers() + " at a time", load.callers(), callers.computeIfAbsent(load, _ -> new CallerWindows()));
+    }
+
+    private void measureRound(String title, int clients, CallerWindows windows)
+            throws IOException, InterruptedException {
+        load(clients, plan.leadInMillis());
+        Measured window = load(clients, plan.windowMillis());
+        progress.accept(title + ", " + windows.add(window.perSecond(), window.latencies(), plan.rounds()));
+    }
+
+    @Override
+    public Outcome finish() throws IOException, InterruptedException {
         DiskUse disk = new DiskUse(
                 DiskUse.bytesBelow(servers.primary().resolve("base")), DiskUse.bytesBelow(servers.primary()));
         long start = System.nanoTime();
         servers.sql("checkpoint");
-        return new Result(rates, best, rounds, callers, disk, (System.nanoTime() - start) / 1e9, check(accounts));
+        double checkpointSeconds = (System.nanoTime() - start) / 1e9;
+        Result result = new Result(
+                rates, bestClients(), atBest.total(), CallerWindows.totals(callers), disk, checkpointSeconds, check());
+        return new Outcome(List.of(), Map.of(), Optional.of(result));
     }
 
-    private Rounds rounds(int clients) throws IOException, InterruptedException {
-        Histogram latencies = new Histogram(3);
-        List<Window> rounds = new ArrayList<>();
-        for (int round = 0; round < plan.rounds(); round++) {
-            rounds.add(load(clients, plan.windowMillis(), latencies));
+    /** A failed transfer makes pgbench fail, and with it the turn. */
+    @Override
+    public List<ErrorCount> takeErrors() {
+        return List.of();
+    }
+
+    @Override
+    public void close() {
+        try {
+            servers.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot stop PostgreSQL", e);
         }
-        return Rounds.of(rounds, latencies);
     }
 
-    private void fill(long accounts) throws IOException, InterruptedException {
+    private void fill() throws IOException, InterruptedException {
         progress.accept("filling the ledger");
         servers.startPrimary(plan.memoryBytes());
         servers.sql(
@@ -103,8 +161,8 @@ public record PostgresLedger(PostgresServers servers, LedgerPlan plan, Consumer<
                 call transfer(:a, :b, :amount)""", accounts));
     }
 
-    /** Runs transfers for whole seconds, and adds their latencies to {@code total}. */
-    private Window load(int clients, long millis, Histogram total) throws IOException, InterruptedException {
+    /** Runs transfers for whole seconds. */
+    private Measured load(int clients, long millis) throws IOException, InterruptedException {
         String output = servers.run(
                 "pgbench",
                 "--no-vacuum",
@@ -118,13 +176,7 @@ public record PostgresLedger(PostgresServers servers, LedgerPlan plan, Consumer<
         if (!rate.find()) {
             throw new IOException("pgbench gave no rate: " + output);
         }
-        Histogram latencies = takeLatencies();
-        total.add(latencies);
-        Window window = new Window(
-                Double.parseDouble(rate.group(1)), LatencySummary.of(latencies).p99Millis());
-        progress.accept(CompareConditions.text(
-                "%d clients: %,.0f transfers/s, p99 %.1f ms", clients, window.perSecond(), window.p99Millis()));
-        return window;
+        return new Measured(Double.parseDouble(rate.group(1)), takeLatencies());
     }
 
     /** Reads and deletes the log of pgbench, whose third column is a transfer's time in microseconds. */
@@ -140,7 +192,8 @@ public record PostgresLedger(PostgresServers servers, LedgerPlan plan, Consumer<
         return nanos;
     }
 
-    private String check(long accounts) throws IOException, InterruptedException {
+    private String check() throws IOException, InterruptedException {
+        progress.accept("checking the sum");
         String expected = accounts + " accounts with a sum of " + accounts * LedgerRules.OPENING_BALANCE;
         String found = servers.sql("select count(*) || ' accounts with a sum of ' || sum(balance) from accounts");
         if (!found.equals(expected)) {

@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Starts the servers of a trial, and takes them through the phases. */
+/** Starts the servers of a trial, and takes them through the phases. Every system waits for its turn at the same steps, so their windows alternate. */
 final class TrialRunner {
     /** With fewer cores, HotSpot has one thread for each compiler and never ends it, so its CPU time need not be polled. */
     private static final int CORES_WITH_TRANSIENT_COMPILERS = 4;
@@ -39,6 +39,7 @@ final class TrialRunner {
     private final CompareTrial trial;
     private final ComparePlan plan;
     private final List<ComparePhase> phases;
+    private final GeneratorJvm.Turns turns;
     private final Consumer<String> progress;
     private final List<Window> windows;
     private final Map<ComparePhase, WarmUp.Result> warmUps = new EnumMap<>(ComparePhase.class);
@@ -55,10 +56,11 @@ final class TrialRunner {
         void run(Servers servers) throws IOException, InterruptedException;
     }
 
-    TrialRunner(CompareTrial trial, Consumer<String> progress) {
+    TrialRunner(CompareTrial trial, GeneratorJvm.Turns turns, Consumer<String> progress) {
         this.trial = trial;
         this.plan = trial.plan();
         this.phases = plan.phasesWith(trial.stateMachine());
+        this.turns = turns;
         this.progress = progress;
         this.windows = Stream.generate(
                         () -> new Window(new EnumMap<>(ComparePhase.class), new EnumMap<>(ComparePhase.class)))
@@ -95,6 +97,7 @@ final class TrialRunner {
     }
 
     private void onNewServers(String directory, Work work) throws InterruptedException {
+        turns.awaitNext();
         progress.accept("starting three servers");
         try (ProcessCluster processes = ProcessCluster.open(Path.of(directory), trial.keep());
                 SystemLoadClock clock = new SystemLoadClock();
@@ -102,6 +105,8 @@ final class TrialRunner {
             progress.accept(processes.processes().get(cluster.leader()) + " leads " + processes.processes());
             writeOnce(cluster);
             work.run(new Servers(processes, cluster, new PutLoad(processes, clock), clock));
+            // Removing the files would disturb the last window of the next system.
+            turns.awaitNext();
             for (ChildProcess server : processes.processes()) {
                 server.exitStatus()
                         .ifPresent(status -> failures.add("server " + server + " ended with status " + status));
@@ -149,6 +154,7 @@ final class TrialRunner {
     private void load(Servers servers) throws InterruptedException {
         LoadOperation puts = servers.load().puts(servers.cluster(), plan.keys());
         for (ComparePhase phase : phases) {
+            turns.awaitNext();
             if (phase == ComparePhase.WARM) {
                 warmUp(servers, phase, puts);
             } else if (phase == ComparePhase.READS) {
@@ -181,6 +187,11 @@ final class TrialRunner {
             warmUp(servers, phase, operation);
         }
         for (Window window : windows) {
+            turns.awaitNext();
+            if (trial.leadInMillis() > 0) {
+                servers.cluster().leader();
+                servers.load().measure(operation, phase.outstanding(), Duration.ofMillis(trial.leadInMillis()), false);
+            }
             measureWindow(servers, phase, operation, window);
         }
     }
@@ -209,7 +220,11 @@ final class TrialRunner {
                 note(ComparePhase.TRANSFERS, changes.transfers(plan.transfers()));
             }
             if (phases.contains(ComparePhase.KILLS)) {
-                note(ComparePhase.KILLS, changes.kills(plan.kills(), Duration.ofMillis(plan.killIntervalMillis())));
+                Duration interval = Duration.ofMillis(plan.killIntervalMillis());
+                note(ComparePhase.KILLS, changes.kills(plan.kills(), interval, kill -> {
+                    turns.awaitNext();
+                    note("kill %d of %d", kill, plan.kills());
+                }));
             }
             if (trial.stateMachine() != ComparedState.NONE) {
                 readBack = changes.readBack();

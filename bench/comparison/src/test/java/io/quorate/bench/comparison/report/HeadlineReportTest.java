@@ -24,7 +24,7 @@ import io.quorate.bench.workload.KeyDistribution;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import javax.xml.xpath.XPathExpressionException;
@@ -36,6 +36,8 @@ class HeadlineReportTest {
     private static final HeadlineReport EMPTY =
             HeadlineReport.empty("a <b> machine", List.of(RAFT, SOFAJRAFT, POSTGRESQL));
     private static final DiskUse DISK = new DiskUse(1500L << 20, 2000L << 20);
+    private static final CallerLoad.Rounds ROUNDS =
+            new CallerLoad.Rounds(List.of(new Window(60, 8), new Window(80, 10)), new Window(70, 9));
 
     @Test
     void aLoadHasTheMedianAndTheRangeOfItsRounds() {
@@ -68,35 +70,44 @@ class HeadlineReportTest {
     }
 
     @Test
-    void systemsThatRanApartShareTheirRow() {
-        LedgerPlan plan = plan(KeyDistribution.UNIFORM);
-        Window window = new Window(70, 9);
-        PostgresLedger.Result postgres = new PostgresLedger.Result(
-                Map.of(), 64, new CallerLoad.Rounds(List.of(window), window), Map.of(), DISK, 6, "");
+    void eachPairHasRowsOfItsOwn() {
+        HeadlineReport report = EMPTY.with(
+                        result(
+                                Map.of(),
+                                Optional.empty(),
+                                uniform(RAFT, 500, 3 << 20),
+                                uniform(SOFAJRAFT, 400, 201 << 20)),
+                        List.of(RAFT, SOFAJRAFT))
+                .with(result(Map.of(), postgres(Map.of()), uniform(RAFT, 250, 3 << 20)), List.of(RAFT, POSTGRESQL));
 
-        assertThat(lines(EMPTY.with(uniform(RAFT, 3 << 20)).with(plan, postgres).with(uniform(SOFAJRAFT, 201 << 20))))
+        assertThat(lines(report))
                 .containsSubsequence(
-                        "| Ledger on tables, default memory, transfers/s | 500 | 500; unpaid: +200 MiB of SST files | 70; unpaid: a checkpoint of 6 s |",
-                        "| Ledger on tables, default memory, p99, ms | 2.00 | 2.00 | 9.00; 64 clients |");
+                        "| Ledger on tables, default memory, Raft and SOFAJRaft, transfers/s | 500 | 400; unpaid: +200 MiB of SST files | - |",
+                        "| Ledger on tables, default memory, Raft and PostgreSQL, transfers/s | 250 | - | 70 (60-80); unpaid: a checkpoint of 6 s |",
+                        "| Ledger on tables, default memory, Raft and PostgreSQL, p99, ms | 2.00 | - | 9.00 (8.00-10.0); 64 clients |",
+                        "| Ledger on tables, default memory, Raft and PostgreSQL, median round, transfers/s | 250 | - | 80 |");
+    }
+
+    @Test
+    void systemsThatRanApartNeverShareARow() {
+        HeadlineReport report = EMPTY.with(result(Map.of(), Optional.empty(), uniform(RAFT, 500, 0)))
+                .with(result(Map.of(), Optional.empty(), uniform(SOFAJRAFT, 400, 0)));
+
+        assertThat(report.figures()).allSatisfy(row -> assertThat(row.values()).hasSize(1));
     }
 
     @Test
     void theLoadsOfFewCallersStandBesidePostgresql() {
-        LedgerResult ledger = uniform(RAFT, 0);
-        CallerLoad.Rounds rounds =
-                new CallerLoad.Rounds(List.of(new Window(60, 8), new Window(80, 10)), new Window(70, 9));
-        Map<CallerLoad, CallerLoad.Rounds> loads =
-                new TreeMap<>(Map.of(CallerLoad.JSON, rounds, CallerLoad.ONE, rounds));
+        Map<CallerLoad, CallerLoad.Rounds> loads = Map.of(CallerLoad.JSON, ROUNDS, CallerLoad.ONE, ROUNDS);
 
-        HeadlineReport report = EMPTY.with(new LedgerResult(
-                        "now", "here", ledger.plan(), ledger.trials(), Map.of(RAFT, loads), List.of(), List.of()))
-                .with(ledger.plan(), new PostgresLedger.Result(Map.of(), 64, rounds, loads, DISK, 6, ""));
+        HeadlineReport report = EMPTY.with(
+                result(Map.of(RAFT, loads), postgres(loads), uniform(RAFT, 500, 0)), List.of(RAFT, POSTGRESQL));
 
         assertThat(lines(report))
                 .containsSubsequence(
-                        "| JSON with idempotency keys, 64 connections, transfers/s | 70 (60-80) | - | 70 (60-80); its own protocol, no keys |",
-                        "| One caller, transfers/s | 70 (60-80) | - | 70 (60-80) |",
-                        "| One caller, p99, ms | 9.00 (8.00-10.0) | - | 9.00 (8.00-10.0) |");
+                        "| JSON with idempotency keys, 64 connections, Raft and PostgreSQL, transfers/s | 70 (60-80) | - | 70 (60-80); its own protocol, no keys |",
+                        "| One caller, Raft and PostgreSQL, transfers/s | 70 (60-80) | - | 70 (60-80) |",
+                        "| One caller, Raft and PostgreSQL, p99, ms | 9.00 (8.00-10.0) | - | 9.00 (8.00-10.0) |");
     }
 
     @Test
@@ -200,25 +211,36 @@ class HeadlineReportTest {
     }
 
     /** A ledger whose rounds ended with a compaction cycle. */
-    private static LedgerResult uniform(ComparedSystem system, long tableBytesAfter) {
+    private static LedgerResult.Trial uniform(ComparedSystem system, double perSecond, long tableBytesAfter) {
         LedgerResult.Compactions work = new LedgerResult.Compactions(1, true, true, 7 << 20, 1 << 20, tableBytesAfter);
-        LedgerResult.Trial trial = new LedgerResult.Trial(
+        return new LedgerResult.Trial(
                 system,
                 1,
                 1,
                 "",
-                List.of(new LedgerResult.Round(load(500), List.of(), 0, true, 20)),
+                List.of(new LedgerResult.Round(load(perSecond), List.of(), 0, true, 20)),
                 KeyDistribution.UNIFORM,
-                new LedgerResult.Total(20, 1, 500, 2, 1, 0, work),
+                new LedgerResult.Total(20, 1, perSecond, 2, 1, 0, work),
                 DISK);
+    }
+
+    private static Optional<PostgresLedger.Result> postgres(Map<CallerLoad, CallerLoad.Rounds> callers) {
+        return Optional.of(new PostgresLedger.Result(Map.of(), 64, ROUNDS, callers, DISK, 6, ""));
+    }
+
+    private static LedgerResult result(
+            Map<ComparedSystem, Map<CallerLoad, CallerLoad.Rounds>> callers,
+            Optional<PostgresLedger.Result> postgres,
+            LedgerResult.Trial... trials) {
         return new LedgerResult(
-                "now", "here", plan(KeyDistribution.UNIFORM), List.of(trial), Map.of(), List.of(), List.of());
+                "now", "here", plan(KeyDistribution.UNIFORM), List.of(trials), callers, postgres, List.of(), List.of());
     }
 
     private static LedgerResult ledger() {
         List<LedgerResult.Trial> trials =
                 List.of(transfers(RAFT, 500, 900, 800, 300), transfers(SOFAJRAFT, 1000, 2000, 1600, 600));
-        return new LedgerResult("now", "here", plan(KeyDistribution.ZIPFIAN), trials, Map.of(), List.of(), List.of());
+        return new LedgerResult(
+                "now", "here", plan(KeyDistribution.ZIPFIAN), trials, Map.of(), Optional.empty(), List.of(), List.of());
     }
 
     private static LedgerResult.Trial transfers(ComparedSystem system, double total, double... rates) {

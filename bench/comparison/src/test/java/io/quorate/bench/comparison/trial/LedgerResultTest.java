@@ -11,6 +11,7 @@ import io.quorate.statemachine.client.json.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -69,7 +70,8 @@ class LedgerResultTest {
         List<KeyDistribution> both = List.of(KeyDistribution.values());
         LedgerPlan plan = new LedgerPlan(
                 1 << 20, 3, 1, 1, 1, 1000, List.of(), List.of(), "peers", both, 1000, Map.of(), 1 << 25, false);
-        return new LedgerResult("now", "a machine", plan, List.of(trials), Map.of(), List.of(), List.of());
+        return new LedgerResult(
+                "now", "a machine", plan, List.of(trials), Map.of(), Optional.empty(), List.of(), List.of());
     }
 
     private static LedgerResult.Trial trial(ComparedSystem system, double... rates) {
