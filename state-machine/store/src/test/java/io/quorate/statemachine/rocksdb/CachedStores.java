@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.rocksdb.RocksDBException;
 
 /** Opens stores that share a row cache of a given size. Its close checks that the stores have given back their rows and their budget. */
-final class CachedStores implements AutoCloseable {
+public final class CachedStores implements AutoCloseable {
     /** After {@link #makeDirty}, RocksDB has the first of these values, and only the cache has the second. */
     static final Bytes STORED = Bytes.utf8("stored value");
 
@@ -25,7 +25,7 @@ final class CachedStores implements AutoCloseable {
     private final SharedMemory shared;
     private final RocksDbStateStoreFactory factory;
 
-    CachedStores(int cacheBytes, RowCaching caching) {
+    public CachedStores(int cacheBytes, RowCaching caching) {
         RocksDbMemory memory = new RocksDbMemory(32 << 20, 8 << 20, 2 << 20, 2);
         this.shared = new SharedMemory(memory, DirectIo.OFF, false, caching, new BatchHeap(0), cacheBytes);
         this.factory = new RocksDbStateStoreFactory(shared);
@@ -41,6 +41,13 @@ final class CachedStores implements AutoCloseable {
 
     RocksDbStateStore open(Path live) {
         return (RocksDbStateStore) factory.open(live, Optional.empty());
+    }
+
+    /** Opens a store whose newest rows are only in the cache. */
+    public ManagedStore openWithDirtyRows(Path live) {
+        RocksDbStateStore store = open(live);
+        makeDirty(store, 10);
+        return store;
     }
 
     Map<Bytes, Bytes> rowsOf(Path checkpoint) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The {@link ReplicaPurge} of a Raft or Paxos replica. It deletes nothing that a member, a slot or a restart needs. Thread-safe. */
@@ -63,8 +64,9 @@ final class PurgeSteps implements ReplicaPurge {
                     long logIndex = state.appliedIndex().value();
                     state.checkpoints().forgetTransfers();
                     keeper.releaseAll();
-                    state.reader().dropOutdatedSnapshot();
-                    boolean rewritten = state.upkeep().purge(shard.node().disk().workingBytes()) || state.isWitness();
+                    long budgetBytes = shard.node().disk().workingBytes();
+                    BooleanSupplier purge = () -> state.upkeep().purge(budgetBytes);
+                    boolean rewritten = state.reader().withoutSharedSnapshot(purge) || state.isWitness();
                     begun = Optional.of(
                             new Begun(lsn, logIndex, state.appliedIndex().value(), rewritten));
                 },

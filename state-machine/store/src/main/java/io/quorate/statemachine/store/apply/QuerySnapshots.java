@@ -10,6 +10,7 @@ import io.quorate.statemachine.store.replica.StoredOwnedKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.ship.OwnedKeys;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * What queries read from: a snapshot, so that all reads of a query see one state, and its position can be named. One snapshot serves
@@ -67,6 +68,9 @@ final class QuerySnapshots {
     /** The newest; null before the first query and after {@link #drop}. Written under this. */
     private volatile Shared current;
 
+    /** The calls of {@link #withoutSharing} that are under way. Guarded by this. */
+    private int unshared;
+
     private record Decoded(Bytes row, OwnedKeys owned) {}
 
     /** A busy shard takes a snapshot for each write, and a hash ring may be long. */
@@ -115,7 +119,29 @@ final class QuerySnapshots {
             current = new Shared(store.snapshot());
         }
         current.readers++;
-        return new Lease(current);
+        Lease lease = new Lease(current);
+        if (unshared > 0) {
+            drop();
+        }
+        return lease;
+    }
+
+    /**
+     * Runs work during which no snapshot outlasts its query. A purge waits for all snapshots from before its write-back of the dirty rows,
+     * which changes no position and so outdates none.
+     */
+    boolean withoutSharing(BooleanSupplier work) {
+        synchronized (this) {
+            unshared++;
+            drop();
+        }
+        try {
+            return work.getAsBoolean();
+        } finally {
+            synchronized (this) {
+                unshared--;
+            }
+        }
     }
 
     private synchronized void returned(Shared shared) {

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -202,6 +203,11 @@ public final class StateReader {
                 use.exit();
             }
         }
+    }
+
+    /** Runs work, such as a purge, during which no snapshot is kept for later queries. */
+    public boolean withoutSharedSnapshot(BooleanSupplier work) {
+        return snapshots.withoutSharing(work);
     }
 
     /** As {@link io.quorate.statemachine.store.hosted.ShardShipping#copyState}. */
