@@ -44,7 +44,7 @@ final class SplitCheck {
      * @param trimmed what it has after its trim
      * @param changedAnswers describes each answer that the trim changed, by its query, unless that called {@code owns}
      */
-    private record Half(Predicate<Bytes> owns, Observation trimmed, Map<Bytes, String> changedAnswers) {}
+    private record Half(Route route, Predicate<Bytes> owns, Observation trimmed, Map<Bytes, String> changedAnswers) {}
 
     private final Subject subject;
     private final HistoryWriter.Written written;
@@ -150,7 +150,7 @@ final class SplitCheck {
             if (!replica.hasOwnState()) {
                 rule(() -> checkWritesStay(leader, route));
             }
-            return Optional.of(new Half(replica.machine().ownedKeys()::owns, trimmed, changed));
+            return Optional.of(new Half(route, replica.machine().ownedKeys()::owns, trimmed, changed));
         }
     }
 
@@ -202,12 +202,27 @@ final class SplitCheck {
                     changedRows(leader, firing).stream()
                             .filter(key -> other.trimmed().state().containsKey(key)
                                     && !owner.trimmed().state().containsKey(key))
+                            .filter(key -> !isMadeByTimers(key, owner, batch))
                             .findFirst()
                             .ifPresent(key -> {
                                 throw loneSweeper(timer, key);
                             });
                 }
             }
+        }
+    }
+
+    /** Each half has its own copy of some rows, such as the count of an outbox's events. Its timers create such a row, and a trim keeps it. */
+    private boolean isMadeByTimers(Bytes key, Half half, int batch) {
+        try (Replay replay = new Replay(subject, written.history())) {
+            DrivenLeader leader = leaderAfter(replay, batch);
+            leader.commit(leader.becomeHalf(half.route()));
+            trim(leader, half.route());
+            leader.moveTimeTo(leader.nowMillis() + LATE_MILLIS);
+            for (LogRecord firing : leader.dueTimers(MOST_TIMERS)) {
+                BrokenRule.applying(leader.replica(), () -> leader.commit(List.of(firing)));
+            }
+            return trim(leader, half.route()).state().containsKey(key);
         }
     }
 
