@@ -219,7 +219,7 @@ class RoutesOverHttpTest {
             @Override
             public void stop() {}
         });
-        for (String read : List.of("the running read", "the one behind it")) {
+        for (String read : List.of("the running read", "the queued read")) {
             assertThat(routes.thenCompose(cache -> cache.notOlderThan(0)))
                     .as(read)
                     .succeedsWithin(TIMEOUT)
