@@ -3,6 +3,7 @@ package io.quorate.statemachine.raft.power;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.statemachine.raft.compat.FailedUpdater;
 import io.quorate.statemachine.raft.node.NodeSync;
 import io.quorate.statemachine.raft.node.RaftNode;
 import io.quorate.statemachine.raft.scan.RaftLogScanner;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,6 +24,7 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
@@ -110,6 +113,7 @@ class PowerLossTest {
                     RaftNode.append(client, "round " + round);
                     assertThat(node.stateMachine().notes()).containsAll(answered);
                     losePowerUnderLoad(disk, client, round, answered);
+                    closeDivision(node.division());
                 }
                 disk.restorePower();
             }
@@ -142,6 +146,15 @@ class PowerLossTest {
         off.set(true);
         window.release(1);
         load.join();
+    }
+
+    /** Closes as the engine does. Ratis alone never returns if the apply thread meets the lost disk during the close. */
+    private static void closeDivision(RaftServer.Division division) {
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(division::close);
+        await().atMost(Duration.ofSeconds(60)).until(() -> {
+            FailedUpdater.release(division);
+            return closed.isDone();
+        });
     }
 
     private static RaftNode start(RaftGroup group, Path storage) throws IOException {
