@@ -154,9 +154,12 @@ class S3ArchiveTest {
             old.run("backup create" + there);
         }
         ArchiveStore store = store("backups");
-        for (String name : store.list("")) {
-            assertThat(store.get(name).utf8()).startsWith("QENC").doesNotContain("secret");
-        }
+        assertThat(store.get("owner").utf8()).matches("QUORATE-OWNER 1 [0-9a-f-]{36}\n");
+        assertThat(store.list(""))
+                .filteredOn(name -> !name.equals("owner"))
+                .isNotEmpty()
+                .allSatisfy(name ->
+                        assertThat(store.get(name).utf8()).startsWith("QENC").doesNotContain("secret"));
         try (BackupCluster fresh = new BackupCluster(directory.resolve("new"), 1)) {
             fresh.run("backup restore" + there);
             assertThat(fresh.run("kv get orders k")).isEqualTo("secret");
