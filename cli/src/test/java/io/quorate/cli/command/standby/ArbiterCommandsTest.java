@@ -155,10 +155,15 @@ class ArbiterCommandsTest {
         at(east, "snapshot take orders");
         at(east, "slots pause forced standby");
         awaitStatus(west, "forced", "will not promote itself");
-        link.cut();
         third.stopAll();
+        west.stopAll();
         awaitStatus(east, "orders", "FENCED");
         assertFenced("orders");
+        west.start(1);
+        keepsWriting(List.of("orders"), TIMEOUT);
+
+        // A running primary would get its lease past the cut, at the address that the standby gives for itself.
+        link.cut();
         east.stopAll();
         east.startAll(3);
         assertFenced("orders");
